@@ -20,8 +20,9 @@
     <module>coordinator</module>
     <module>region-agent</module>
     <module>cli</module>
-    <module>deploy/site</module>
-    <module>deploy/system-tests</module>
+    <module>app</module>
+    <module>testing/testkit</module>
+    <module>testing/system</module>
   </modules>
 
   <properties>
@@ -221,7 +222,12 @@
       </dependency>
       <dependency>
         <groupId>io.sealift</groupId>
-        <artifactId>sealift-site</artifactId>
+        <artifactId>sealift-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.sealift</groupId>
+        <artifactId>sealift-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1025,7 +1031,7 @@
       <!-- All tests that `mvn verify` leaves out to stay quick. -->
       <id>full</id>
       <modules>
-        <module>deploy/benchmarks</module>
+        <module>testing/benchmarks</module>
       </modules>
       <properties>
         <unit.tests>gate | !gate</unit.tests>

@@ -24,7 +24,7 @@ FNR == 1 {
   file[class] = FILENAME
   # The classes of a group go into one shard.
   group[class] = class
-  isSerial[class] = FILENAME !~ /system-tests\//
+  isSerial[class] = FILENAME !~ /testing\/system\//
 }
 /^@Tag\("(quick|gate|measurement)"\)/ { split($0, words, "\""); tier[class] = words[2] }
 /^ +@Tag\("(quick|gate)"\)/ { refuse(FILENAME ":" FNR ": in an integration test, only the class can have this tag") }

@@ -69,9 +69,7 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>sealift-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -111,7 +109,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The tests of deploy/site run their commands with the same tools. -->
+            <!-- The tests of app run their commands with the same tools. -->
             <goals>
               <goal>test-jar</goal>
             </goals>

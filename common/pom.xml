@@ -129,6 +129,11 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.sealift</groupId>
+      <artifactId>sealift-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -143,28 +148,4 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-  </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The rules for skipping a test, which all modules share. -->
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <!-- A build without tests must still find this dependency. -->
-              <skip>false</skip>
-              <includes>
-                <include>io/sealift/testing/**</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-</project>
+  </dependencies></project>

@@ -136,9 +136,7 @@
     </dependency>
     <dependency>
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>sealift-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -26,5 +26,5 @@ jobs:
         run: |
           tag=$(git tag --list 'v*' --sort=version:refname | sed /-/d | tail -1)
           git checkout --detach "${tag:-HEAD}"
-      - run: mvn -B -ntp -Pfull -pl deploy/site -am -DskipTests package
+      - run: mvn -B -ntp -Pfull -pl app -am -DskipTests package
       - run: build/scan-dependencies

@@ -46,7 +46,7 @@ async function main(executablePath, link) {
   }
   
   // Thirty sites do not fit on one machine, so this picture shows the examples of the console's tests.
-  await page.addInitScript({ path: `${__dirname}/../../deploy/system-tests/src/test/resources/console/examples.js` });
+  await page.addInitScript({ path: `${__dirname}/../../testing/system/src/test/resources/console/examples.js` });
   await open('overview?fleet=30&offline');
   await save('regions');
   await browser.close();

@@ -16,7 +16,7 @@
     <dependency>
       <!-- Its package phase collects the jars. -->
       <groupId>io.sealift</groupId>
-      <artifactId>sealift-site</artifactId>
+      <artifactId>sealift-app</artifactId>
     </dependency>
   </dependencies>
 

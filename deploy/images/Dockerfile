@@ -2,7 +2,7 @@
 FROM maven:3.9.11-eclipse-temurin-25 AS build
 WORKDIR /sealift
 COPY . .
-RUN --mount=type=cache,target=/root/.m2,sharing=locked mvn -Pfull -pl deploy/site -am -Dmaven.test.skip=true package
+RUN --mount=type=cache,target=/root/.m2,sharing=locked mvn -Pfull -pl app -am -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:25.0.5_8-jre-noble AS program
 # Health checks use curl. Without it, no container would ever be healthy.
@@ -10,15 +10,15 @@ RUN curl --version >/dev/null
 # qemu-img converts disk files. Its sandbox, bwrap, works only in containers that may create namespaces.
 RUN { command -v qemu-img && command -v bwrap; } >/dev/null \
   || { apt-get update && apt-get install -y --no-install-recommends bubblewrap qemu-utils && rm -rf /var/lib/apt/lists/*; }
-COPY --from=build /sealift/deploy/site/target/lib/*.jar /opt/sealift/lib/
-COPY --from=build /sealift/deploy/site/target/bom.json /opt/sealift/
+COPY --from=build /sealift/app/target/lib/*.jar /opt/sealift/lib/
+COPY --from=build /sealift/app/target/bom.json /opt/sealift/
 COPY --chmod=644 LICENSE deploy/dist/THIRD-PARTY.txt deploy/images/java.args /opt/sealift/
 COPY --chmod=755 deploy/images/sealift /usr/local/bin/sealift
 # File names are UTF-8. The program recognizes a full disk by the system's message, which must be English.
 ENV LANG=C.UTF-8 LC_ALL=C.UTF-8
 # In a fixed order, because a class archive is valid only for the class path of its creation.
 RUN printf -- '-cp %s\n' "$(echo /opt/sealift/lib/*.jar | tr ' ' :)" >>/opt/sealift/java.args
-RUN java @/opt/sealift/java.args io.sealift.site.BillOfMaterials runtime /opt/sealift/THIRD-PARTY.txt /opt/sealift/bom.json
+RUN java @/opt/sealift/java.args io.sealift.app.BillOfMaterials runtime /opt/sealift/THIRD-PARTY.txt /opt/sealift/bom.json
 
 # A cluster that copies an image loads most classes of all roles.
 FROM program AS trained

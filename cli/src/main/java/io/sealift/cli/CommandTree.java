@@ -1,9 +1,8 @@
 package io.sealift.cli;
 
-import static io.sealift.api.AccountApi.REMOVE_WEBHOOK;
-import static io.sealift.api.AccountApi.TEST_WEBHOOK;
+import static io.sealift.protocol.api.AccountApi.REMOVE_WEBHOOK;
+import static io.sealift.protocol.api.AccountApi.TEST_WEBHOOK;
 
-import io.sealift.api.Remedy;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.cli.command.Subcommand;
@@ -42,6 +41,7 @@ import io.sealift.cli.help.VersionCommand;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.api.Remedy;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -2,7 +2,7 @@ package io.sealift.cli;
 
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.report.ExitCode;
-import io.sealift.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

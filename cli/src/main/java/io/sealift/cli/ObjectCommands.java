@@ -1,8 +1,5 @@
 package io.sealift.cli;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.KeyApi;
-import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.ObjectFinder.Kind;
 import io.sealift.cli.command.catalog.ListCommand;
 import io.sealift.cli.command.catalog.Listing;
@@ -38,6 +35,9 @@ import io.sealift.cli.command.vm.DiskHold;
 import io.sealift.cli.command.vm.DiskKeyCommand;
 import io.sealift.cli.command.vm.DiskShow;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.VersionApi;
 import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;

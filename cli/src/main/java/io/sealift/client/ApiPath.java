@@ -1,11 +1,11 @@
 package io.sealift.client;
 
-import io.sealift.http.WebRequest;
-import io.sealift.network.HiddenFaults;
-import io.sealift.network.PathFault;
-import io.sealift.network.PortKind;
-import io.sealift.network.Proxies;
-import io.sealift.tls.ShownCertificate;
+import io.sealift.net.dial.HiddenFaults;
+import io.sealift.net.dial.PathFault;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.Proxies;
+import io.sealift.net.http.WebRequest;
+import io.sealift.security.tls.ShownCertificate;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;

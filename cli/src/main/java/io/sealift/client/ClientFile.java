@@ -2,9 +2,9 @@ package io.sealift.client;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.file.AtomicFile;
-import io.sealift.privilege.OpenedFile;
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.privilege.OpenedFile;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;

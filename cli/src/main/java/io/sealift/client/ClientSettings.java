@@ -1,10 +1,10 @@
 package io.sealift.client;
 
-import io.sealift.authority.LoginString;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.signature.AccessKey;
-import io.sealift.tls.Pem;
-import io.sealift.tls.TrustedAuthorities;
+import io.sealift.security.authority.LoginString;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

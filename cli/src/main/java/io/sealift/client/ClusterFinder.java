@@ -1,12 +1,12 @@
 package io.sealift.client;
 
-import io.sealift.api.Remedy;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
-import io.sealift.privilege.RootPaths;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

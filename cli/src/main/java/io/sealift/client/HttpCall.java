@@ -1,12 +1,12 @@
 package io.sealift.client;
 
 import io.sealift.client.report.Amounts;
-import io.sealift.http.WebRequest;
-import io.sealift.http.WebResponse;
-import io.sealift.network.Dialed;
-import io.sealift.release.NewerReleaseException;
-import io.sealift.release.ReleaseHeader;
-import io.sealift.release.ReleaseNumber;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.model.release.ReleaseNumber;
+import io.sealift.net.dial.Dialed;
+import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.WebResponse;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.sealift.client;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.JobJson;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.JobJson;
 
 /** The names of images and their disks, as users type them. */
 public final class ImageNames {

@@ -1,7 +1,7 @@
 package io.sealift.client;
 
-import io.sealift.api.Remedy;
 import io.sealift.client.report.Advised;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.sealift.client;
 
-import io.sealift.api.SiteApi;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.tls.ClusterSockets;
-import io.sealift.tls.Pem;
-import io.sealift.tls.ShownCertificate;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ShownCertificate;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.X509Certificate;

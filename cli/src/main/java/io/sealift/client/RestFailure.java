@@ -1,12 +1,12 @@
 package io.sealift.client;
 
-import io.sealift.api.ErrorJson;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.Remedy;
 import io.sealift.client.report.Advised;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.Quotation;
+import io.sealift.protocol.api.ErrorJson;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.Quotation;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Optional;

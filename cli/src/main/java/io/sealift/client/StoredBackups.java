@@ -1,14 +1,14 @@
 package io.sealift.client;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.BackupFileJson;
-import io.sealift.api.Remedy;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.RecoveryKeys;
-import io.sealift.backup.SealedBackup;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupFileJson;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.sealift.client;
 
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.NewerReleaseException;
 import java.io.IOException;
 
 /** Tells the user that this machine needs a newer release, and for what. */

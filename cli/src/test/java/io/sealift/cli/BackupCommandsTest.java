@@ -3,9 +3,9 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.SealedBackup;
 import io.sealift.coordinator.api.MemoryCoordinator;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.disk.RunningVm;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

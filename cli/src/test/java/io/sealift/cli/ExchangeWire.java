@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.sealift.delta.SealedChannel;
+import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;

@@ -3,11 +3,11 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.HoldApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.api.MemoryCoordinator;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.HoldApi;
+import io.sealift.security.signature.AccessKey;
 import java.net.URI;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 

@@ -3,7 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,12 +2,12 @@ package io.sealift.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.RegionApi;
-import io.sealift.api.RegionApi.RegionsJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.RegionsJson;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.AccountApi;
-import io.sealift.api.JobApi;
-import io.sealift.api.TransferApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.api.MemoryCoordinator;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.ApiJson;
 import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.network.Proxies;
-import io.sealift.protocol.Transfer;
+import io.sealift.net.dial.Proxies;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

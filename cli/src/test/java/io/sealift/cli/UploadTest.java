@@ -9,7 +9,7 @@ import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

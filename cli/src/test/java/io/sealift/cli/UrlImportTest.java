@@ -5,11 +5,11 @@ import static io.sealift.client.download.WebServer.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.authority.CertificateAuthority;
 import io.sealift.client.download.WebServer;
 import io.sealift.coordinator.api.MemoryCoordinator;
-import io.sealift.signature.AccessKey;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -3,13 +3,13 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.authority.LoginString;
 import io.sealift.client.ApiJson;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.Transfer;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.security.authority.LoginString;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

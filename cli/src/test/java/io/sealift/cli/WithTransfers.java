@@ -4,7 +4,7 @@ import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.decision.MemoryEngine;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.follow.DiskBus;
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.ImageDigest;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

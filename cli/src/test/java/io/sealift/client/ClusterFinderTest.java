@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.http.WebRequest;
-import io.sealift.network.Proxies;
+import io.sealift.net.dial.Proxies;
+import io.sealift.net.http.WebRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

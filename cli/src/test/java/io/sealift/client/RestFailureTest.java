@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ErrorJson;
-import io.sealift.api.Open;
+import io.sealift.protocol.api.ErrorJson;
+import io.sealift.protocol.api.Open;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package io.sealift.coordinator;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.EffectMessages;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.file.AtomicFile;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,5 @@
 package io.sealift.coordinator;
 
-import io.sealift.api.BandwidthCalendar;
-import io.sealift.api.JobApi.PlannedTarget;
-import io.sealift.api.JobApi.TargetProblem;
-import io.sealift.api.Open;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -26,9 +22,13 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.JobApi.PlannedTarget;
+import io.sealift.protocol.api.JobApi.TargetProblem;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.LinkProbe;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;

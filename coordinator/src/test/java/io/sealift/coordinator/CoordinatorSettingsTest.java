@@ -3,8 +3,8 @@ package io.sealift.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.config.ConfigException;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.config.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator;
 
-import io.sealift.api.ImportRequest;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,9 +4,9 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.envelope.SealSelfTest;
 import io.sealift.agent.store.StoreSpace;
-import io.sealift.telemetry.CertificateGauges;
-import io.sealift.telemetry.MetricNames;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.runtime.telemetry.CertificateGauges;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.security.tls.TlsCertificate;
 import java.time.Clock;
 import java.util.function.Supplier;
 

@@ -1,6 +1,6 @@
 package io.sealift.agent;
 
-import io.sealift.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaHealth;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

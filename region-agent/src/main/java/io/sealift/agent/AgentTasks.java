@@ -19,9 +19,9 @@ import io.sealift.agent.task.PrepareTarget;
 import io.sealift.agent.task.ReadManifests;
 import io.sealift.agent.task.Tasks;
 import io.sealift.agent.task.VerifySnapshots;
+import io.sealift.blocks.patch.UnitPool;
 import io.sealift.model.IdSource;
-import io.sealift.patch.UnitPool;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 
 /** Gives each kind of task what it needs. */
 record AgentTasks(

@@ -1,6 +1,6 @@
 package io.sealift.agent;
 
-import io.sealift.schedule.Schedule;
+import io.sealift.runtime.schedule.Schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

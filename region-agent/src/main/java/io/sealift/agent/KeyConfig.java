@@ -2,10 +2,10 @@ package io.sealift.agent;
 
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.kms.vault.VaultSettings;
-import io.sealift.config.ConfigKey;
-import io.sealift.config.ConfigType;
-import io.sealift.config.ConfigValues;
-import io.sealift.config.Loopback;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.config.Loopback;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

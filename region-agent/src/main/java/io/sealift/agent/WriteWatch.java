@@ -1,10 +1,10 @@
 package io.sealift.agent;
 
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.file.Directories;
-import io.sealift.file.WriteProbe;
-import io.sealift.protocol.WriteProblem;
-import io.sealift.protocol.WriteProblem.Target;
+import io.sealift.protocol.message.WriteProblem;
+import io.sealift.protocol.message.WriteProblem.Target;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.WriteProbe;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;

@@ -2,16 +2,16 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.ReportMessage.SegmentSealed;
-import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.SourceSnapshot;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.ReportMessage.SegmentSealed;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,12 +3,12 @@ package io.sealift.agent;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.ImageDigest;
-import io.sealift.disk.Disk;
-import io.sealift.disk.DiskHashes;
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.disk.Disk;
+import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.util.Arrays;

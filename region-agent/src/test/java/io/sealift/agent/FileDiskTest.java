@@ -1,7 +1,7 @@
 package io.sealift.agent;
 
-import io.sealift.disk.Disk;
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import java.io.IOException;

@@ -2,16 +2,16 @@ package io.sealift.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.http.BlockConnection;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.Transfer;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.security.ticket.TransferTicket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.KeyTrial;
-import io.sealift.protocol.StrictJson;
-import io.sealift.signature.Hashes;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.protocol.message.KeyTrial;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TransferTicket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.Reporter;
-import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.message.ReportMessage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

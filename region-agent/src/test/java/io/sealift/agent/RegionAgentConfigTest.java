@@ -3,11 +3,11 @@ package io.sealift.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.authority.CertificateAuthority;
-import io.sealift.config.ConfigException;
-import io.sealift.tls.CertificateFiles;
-import io.sealift.tls.Pem;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.tls.CertificateFiles;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TlsCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

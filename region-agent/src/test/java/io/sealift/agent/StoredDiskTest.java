@@ -1,7 +1,7 @@
 package io.sealift.agent;
 
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.disk.Disk;
+import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import java.io.IOException;

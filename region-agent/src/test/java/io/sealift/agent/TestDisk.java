@@ -1,13 +1,13 @@
 package io.sealift.agent;
 
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.signature.Hashes;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.security.signature.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.BitSet;

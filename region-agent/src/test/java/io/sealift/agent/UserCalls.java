@@ -1,12 +1,12 @@
 package io.sealift.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.disk.BlockHashes;
-import io.sealift.http.BlockConnection;
+import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.Endpoint;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.Transfer;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.Transfer;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,12 +1,12 @@
 package io.sealift.cli.argument;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.JobJson;
-import io.sealift.api.KeyJson;
-import io.sealift.api.OperationJson;
-import io.sealift.api.SnapshotJson;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.report.Amounts;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

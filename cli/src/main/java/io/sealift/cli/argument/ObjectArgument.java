@@ -1,8 +1,8 @@
 package io.sealift.cli.argument;
 
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.download.Address;
-import io.sealift.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;

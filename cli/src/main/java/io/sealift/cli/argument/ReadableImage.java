@@ -1,12 +1,12 @@
 package io.sealift.cli.argument;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Remedy;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.Optional;
 

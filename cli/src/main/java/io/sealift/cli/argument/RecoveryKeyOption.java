@@ -1,8 +1,8 @@
 package io.sealift.cli.argument;
 
-import io.sealift.backup.RecoveryKey;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.privilege.OpenedFile;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.runtime.privilege.OpenedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

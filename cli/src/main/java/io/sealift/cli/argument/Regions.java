@@ -1,10 +1,5 @@
 package io.sealift.cli.argument;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.ImageJson;
-import io.sealift.api.RegionApi;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.client.ApiClient;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
@@ -12,6 +7,11 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.OwnRegion;
 import io.sealift.client.site.Sites;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.sealift.cli.argument;
 
-import io.sealift.config.ConfigType;
+import io.sealift.runtime.config.ConfigType;
 import java.time.Duration;
 import picocli.CommandLine.TypeConversionException;
 

@@ -2,7 +2,7 @@ package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.transfer.TransferOffer;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

@@ -1,13 +1,13 @@
 package io.sealift.cli.argument;
 
-import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.client.trust.UntrustedImageException;
-import io.sealift.privilege.RootPaths;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

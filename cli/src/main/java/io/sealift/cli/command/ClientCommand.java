@@ -1,10 +1,5 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.SessionJson;
-import io.sealift.api.AccountRole;
-import io.sealift.api.ImageName;
-import io.sealift.api.Remedy;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
@@ -13,6 +8,11 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.client.site.Sites;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.SessionJson;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

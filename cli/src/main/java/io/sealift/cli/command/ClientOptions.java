@@ -3,7 +3,7 @@ package io.sealift.cli.command;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

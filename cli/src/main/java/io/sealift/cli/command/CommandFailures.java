@@ -1,6 +1,5 @@
 package io.sealift.cli.command;
 
-import io.sealift.authority.LoginString;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.download.Address;
@@ -8,12 +7,13 @@ import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.trust.UntrustedImageException;
-import io.sealift.file.DataFormat;
-import io.sealift.privilege.ActingUser;
-import io.sealift.privilege.ServiceUser;
-import io.sealift.privilege.UntrustedPathException;
-import io.sealift.protocol.ForeignText;
-import io.sealift.tls.CertificateProblem;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.ServiceUser;
+import io.sealift.runtime.privilege.UntrustedPathException;
+import io.sealift.security.authority.LoginString;
+import io.sealift.security.tls.CertificateProblem;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

@@ -1,9 +1,5 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.JobJson;
-import io.sealift.api.JobKind;
-import io.sealift.api.TargetJson;
-import io.sealift.api.TargetStateName;
 import io.sealift.cli.argument.TimeArgument;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
@@ -11,6 +7,10 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.api.TargetStateName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

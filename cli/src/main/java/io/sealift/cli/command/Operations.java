@@ -1,14 +1,14 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.OperationJson;
-import io.sealift.api.OperationState;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.SitesJson.SiteJson;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.SavedSites;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.SitesJson.SiteJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

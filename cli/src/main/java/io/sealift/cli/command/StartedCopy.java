@@ -1,17 +1,17 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.JobApi.AcceptedJob;
-import io.sealift.api.JobApi.AcceptedTarget;
-import io.sealift.api.JobJson;
-import io.sealift.api.Reason;
-import io.sealift.api.TargetJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyRequestBuilder;
-import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.AcceptedJob;
+import io.sealift.protocol.api.JobApi.AcceptedTarget;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyRequestBuilder;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

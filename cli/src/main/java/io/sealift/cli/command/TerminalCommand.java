@@ -1,7 +1,5 @@
 package io.sealift.cli.command;
 
-import io.sealift.api.Remedy;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressLines;
@@ -13,8 +11,10 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.ShellWord;
-import io.sealift.protocol.ForeignText;
-import io.sealift.schedule.SteadyClock;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.runtime.schedule.SteadyClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

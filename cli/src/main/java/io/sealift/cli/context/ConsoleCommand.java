@@ -1,10 +1,10 @@
 package io.sealift.cli.context;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.SignInLinkJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.SignInLinkJson;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -1,7 +1,5 @@
 package io.sealift.cli.context;
 
-import io.sealift.api.AccountApi.SessionJson;
-import io.sealift.api.SiteApi;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
@@ -13,9 +11,11 @@ import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
 import io.sealift.model.AccountId;
-import io.sealift.signature.AccessKey;
-import io.sealift.tls.ClusterSockets;
-import io.sealift.tls.Pem;
+import io.sealift.protocol.api.AccountApi.SessionJson;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.Pem;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;

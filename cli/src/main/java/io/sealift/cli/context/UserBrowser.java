@@ -1,9 +1,9 @@
 package io.sealift.cli.context;
 
 import io.sealift.client.SavedContexts;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
-import io.sealift.privilege.Subprocesses;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

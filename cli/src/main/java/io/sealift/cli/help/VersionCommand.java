@@ -1,7 +1,7 @@
 package io.sealift.cli.help;
 
 import io.sealift.cli.command.Subcommand;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
 import java.util.Map;
 import picocli.CommandLine.Command;
 

@@ -1,7 +1,7 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.api.DiagnosisApi;
-import io.sealift.protocol.CheckResult;
+import io.sealift.protocol.api.DiagnosisApi;
+import io.sealift.protocol.message.CheckResult;
 import java.util.ArrayList;
 import java.util.List;
 

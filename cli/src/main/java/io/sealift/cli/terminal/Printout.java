@@ -2,7 +2,7 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.ExitCode;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;

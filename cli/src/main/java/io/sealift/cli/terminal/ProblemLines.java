@@ -1,7 +1,7 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.api.Problem;
 import io.sealift.model.ReadableTime;
+import io.sealift.protocol.api.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

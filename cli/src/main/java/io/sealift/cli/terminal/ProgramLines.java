@@ -1,8 +1,8 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.api.ProgramJson;
-import io.sealift.api.ProgramJson.ProgramAge;
 import io.sealift.model.Counted;
+import io.sealift.protocol.api.ProgramJson;
+import io.sealift.protocol.api.ProgramJson.ProgramAge;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

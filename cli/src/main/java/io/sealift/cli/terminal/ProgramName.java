@@ -1,7 +1,7 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.api.Remedy;
 import io.sealift.client.report.ShellWord;
+import io.sealift.protocol.api.Remedy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.privilege.Subprocesses;
+import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

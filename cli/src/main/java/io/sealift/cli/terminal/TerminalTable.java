@@ -1,6 +1,6 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

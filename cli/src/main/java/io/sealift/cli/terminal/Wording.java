@@ -1,10 +1,10 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.api.AccessScopeJson;
-import io.sealift.api.JobJson;
-import io.sealift.api.Open;
 import io.sealift.client.report.Amounts;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.Open;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

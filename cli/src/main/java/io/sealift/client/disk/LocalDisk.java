@@ -1,6 +1,6 @@
 package io.sealift.client.disk;
 
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import java.io.Closeable;
 import java.io.IOException;
 

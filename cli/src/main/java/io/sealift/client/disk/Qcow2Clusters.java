@@ -1,7 +1,7 @@
 package io.sealift.client.disk;
 
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.layout.Qcow2Layout;
-import io.sealift.disk.FileDisk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;

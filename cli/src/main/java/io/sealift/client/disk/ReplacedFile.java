@@ -3,7 +3,7 @@ package io.sealift.client.disk;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Platform;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;

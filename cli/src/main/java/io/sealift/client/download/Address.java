@@ -1,7 +1,7 @@
 package io.sealift.client.download;
 
 import io.sealift.client.nbd.NbdAddress;
-import io.sealift.network.Urls;
+import io.sealift.net.dial.Urls;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.privilege.OpenedFile;
+import io.sealift.runtime.privilege.OpenedFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;

@@ -1,7 +1,7 @@
 package io.sealift.client.download;
 
 import io.sealift.client.ApiJson;
-import io.sealift.file.AtomicFile;
+import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

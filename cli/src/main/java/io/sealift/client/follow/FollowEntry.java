@@ -1,12 +1,12 @@
 package io.sealift.client.follow;
 
-import io.sealift.api.Build;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.model.RegionId;
-import io.sealift.signature.Hashes;
-import io.sealift.view.DecisionStamp;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

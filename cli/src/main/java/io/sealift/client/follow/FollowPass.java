@@ -1,6 +1,5 @@
 package io.sealift.client.follow;
 
-import io.sealift.api.ImageJson;
 import io.sealift.client.follow.Platform.Template;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
@@ -8,9 +7,10 @@ import io.sealift.client.site.SiteCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.privilege.RootPaths;
-import io.sealift.view.NameHistory;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

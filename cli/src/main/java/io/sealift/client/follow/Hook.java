@@ -1,8 +1,8 @@
 package io.sealift.client.follow;
 
-import io.sealift.api.Build;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.AtomicFile;
+import io.sealift.protocol.api.Build;
+import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

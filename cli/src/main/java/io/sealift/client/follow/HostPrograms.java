@@ -1,7 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
-import io.sealift.privilege.Subprocesses;
+import io.sealift.runtime.privilege.Subprocesses;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

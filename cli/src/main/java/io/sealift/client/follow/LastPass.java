@@ -1,13 +1,13 @@
 package io.sealift.client.follow;
 
-import io.sealift.api.FollowApi;
-import io.sealift.api.FollowApi.HostReport;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientFile;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.Sites;
-import io.sealift.release.ProgramRelease;
-import io.sealift.schedule.Backoff;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

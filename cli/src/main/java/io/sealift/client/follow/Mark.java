@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.view.DecisionStamp;
+import io.sealift.protocol.view.DecisionStamp;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.api.Build;
+import io.sealift.protocol.api.Build;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,8 +2,8 @@ package io.sealift.client.follow;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.file.Directories;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

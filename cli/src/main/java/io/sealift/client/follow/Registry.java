@@ -2,7 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.signature.Hashes;
+import io.sealift.security.signature.Hashes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

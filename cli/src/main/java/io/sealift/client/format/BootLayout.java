@@ -1,7 +1,7 @@
 package io.sealift.client.format;
 
-import io.sealift.api.BootFindings.Firmware;
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.protocol.api.BootFindings.Firmware;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

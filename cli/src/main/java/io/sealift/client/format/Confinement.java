@@ -1,7 +1,7 @@
 package io.sealift.client.format;
 
-import io.sealift.privilege.RootPaths;
-import io.sealift.privilege.Subprocesses;
+import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

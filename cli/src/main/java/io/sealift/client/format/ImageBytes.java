@@ -1,6 +1,6 @@
 package io.sealift.client.format;
 
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package io.sealift.client.format;
 
 import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.SnapshotGeometry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.sealift.client.format;
 
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 
 /** An image file that cannot be imported. The message is the reason, for users. */
 public final class ImageRefusedException extends Exception {

@@ -1,9 +1,9 @@
 package io.sealift.client.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.file.TemporaryFile;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.TemporaryFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.sealift.client.format;
 
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.nbd.PrivateNbdServer;
-import io.sealift.disk.FileDisk;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import java.io.EOFException;

@@ -1,6 +1,5 @@
 package io.sealift.client.input;
 
-import io.sealift.api.BootFindings;
 import io.sealift.client.disk.BlockDevice;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalDisk;
@@ -15,8 +14,9 @@ import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.privilege.OpenedFile;
-import io.sealift.privilege.UntrustedPathException;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.AccessDeniedException;

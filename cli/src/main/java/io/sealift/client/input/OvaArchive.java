@@ -2,7 +2,6 @@ package io.sealift.client.input;
 
 import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
-import io.sealift.api.BootFindings;
 import io.sealift.client.download.ChecksumLine;
 import io.sealift.client.format.ConversionException;
 import io.sealift.client.format.DiskSource;
@@ -14,7 +13,8 @@ import io.sealift.client.format.InspectedImage;
 import io.sealift.client.input.OvfDescription.FileReference;
 import io.sealift.client.input.OvfDescription.VirtualDisk;
 import io.sealift.client.report.Amounts;
-import io.sealift.network.Urls;
+import io.sealift.net.dial.Urls;
+import io.sealift.protocol.api.BootFindings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.sealift.client.input;
 
 import static io.sealift.client.format.ImageRefusedException.refuseIf;
 
-import io.sealift.api.BootFindings.Firmware;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.BootFindings.Firmware;
+import io.sealift.protocol.message.ForeignText;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;

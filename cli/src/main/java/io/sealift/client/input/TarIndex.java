@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.ImageRefusedException;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;

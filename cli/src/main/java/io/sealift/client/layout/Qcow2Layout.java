@@ -1,6 +1,6 @@
 package io.sealift.client.layout;
 
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;

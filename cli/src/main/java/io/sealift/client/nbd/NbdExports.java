@@ -1,6 +1,6 @@
 package io.sealift.client.nbd;
 
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.FailureException;
 import java.util.List;
 

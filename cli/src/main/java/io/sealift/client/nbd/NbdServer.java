@@ -1,7 +1,7 @@
 package io.sealift.client.nbd;
 
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Schedule;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Schedule;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;

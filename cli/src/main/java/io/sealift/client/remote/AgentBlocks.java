@@ -1,20 +1,20 @@
 package io.sealift.client.remote;
 
-import io.sealift.api.TransferApi.DownloadJson;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.client.transfer.AgentBusyException;
 import io.sealift.client.transfer.AgentClient;
 import io.sealift.client.transfer.ReadSession;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.client.transfer.WrongDataException;
-import io.sealift.digest.DiskDigest;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.DiskHashes;
-import io.sealift.disk.SegmentWriter;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
-import io.sealift.schedule.Backoff;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

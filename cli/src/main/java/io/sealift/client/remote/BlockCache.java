@@ -1,6 +1,6 @@
 package io.sealift.client.remote;
 
-import io.sealift.disk.CheckedBlock;
+import io.sealift.blocks.disk.CheckedBlock;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,8 +1,5 @@
 package io.sealift.client.remote;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.DownloadJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.Notes;
@@ -10,8 +7,11 @@ import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DownloadOffers;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.sealift.client.remote;
 
-import io.sealift.delta.ReadRequest;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;

@@ -1,10 +1,10 @@
 package io.sealift.client.remote;
 
-import io.sealift.api.ImageJson;
 import io.sealift.client.ImageNames;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.ImageJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,6 +1,6 @@
 package io.sealift.client.report;
 
-import io.sealift.api.Remedy;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.sealift.client.report;
 
-import io.sealift.config.ByteSize;
+import io.sealift.runtime.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
 

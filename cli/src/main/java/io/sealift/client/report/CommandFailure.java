@@ -1,6 +1,6 @@
 package io.sealift.client.report;
 
-import io.sealift.api.Remedy;
+import io.sealift.protocol.api.Remedy;
 import java.util.Optional;
 
 /** Ends a command with one line for its user and an exit code. */

@@ -1,13 +1,13 @@
 package io.sealift.client.serve;
 
-import io.sealift.api.ImageJson;
 import io.sealift.client.nbd.NbdExports;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.ImageId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.ImageJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiClient;
-import io.sealift.tls.Pem;
+import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

@@ -1,10 +1,5 @@
 package io.sealift.client.site;
 
-import io.sealift.api.AccountApi.SessionJson;
-import io.sealift.api.ApiRoute;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.RegionApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
@@ -12,6 +7,11 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.site.SavedSites.Known;
 import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountApi.SessionJson;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RegionApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

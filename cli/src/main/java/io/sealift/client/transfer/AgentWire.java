@@ -1,10 +1,10 @@
 package io.sealift.client.transfer;
 
-import io.sealift.delta.SealedChannel;
-import io.sealift.http.BlockConnection;
+import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.SegmentTransfer;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.protocol.message.SegmentTransfer;
 import java.nio.ByteBuffer;
 
 /** The bodies of one request to an agent's block port and of its answer. Confined to one thread. */

@@ -1,14 +1,14 @@
 package io.sealift.client.transfer;
 
-import io.sealift.api.TransferApi.UploadComplete;
-import io.sealift.api.TransferApi.UploadedDisk;
-import io.sealift.delta.UploadPatch;
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.transfer.UploadPatch;
 import io.sealift.model.FailureException;
-import io.sealift.patch.UnitPool;
-import io.sealift.protocol.Transfer;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.TransferApi.UploadComplete;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

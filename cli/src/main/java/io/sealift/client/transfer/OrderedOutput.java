@@ -1,8 +1,8 @@
 package io.sealift.client.transfer;
 
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.layout.DiskLayout;
-import io.sealift.disk.Blocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;

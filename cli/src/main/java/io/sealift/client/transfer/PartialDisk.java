@@ -1,5 +1,7 @@
 package io.sealift.client.transfer;
 
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.Qcow2Clusters;
@@ -7,11 +9,9 @@ import io.sealift.client.disk.ReplacedFile;
 import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.disk.DiskHashes;
-import io.sealift.disk.FileDisk;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
 import io.sealift.model.FailureException;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,16 +1,16 @@
 package io.sealift.client.transfer;
 
-import io.sealift.cipher.TransferCipher;
-import io.sealift.delta.ReadRequest;
-import io.sealift.delta.RefusedByPeerException;
-import io.sealift.delta.SealedChannel;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.DiskHashes;
-import io.sealift.disk.SegmentWriter;
-import io.sealift.http.BlockConnection;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.transfer.ReadRequest;
+import io.sealift.blocks.transfer.RefusedByPeerException;
+import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.BlockBitmap;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.protocol.message.BlockBitmap;
+import io.sealift.security.cipher.TransferCipher;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

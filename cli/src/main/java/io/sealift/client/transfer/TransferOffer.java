@@ -1,16 +1,16 @@
 package io.sealift.client.transfer;
 
-import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.DownloadJson;
-import io.sealift.api.TransferApi.UploadJson;
 import io.sealift.client.ApiClient;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Proxies;
-import io.sealift.protocol.SegmentFileName;
-import io.sealift.protocol.Transfer;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.Proxies;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.protocol.api.TransferApi.UploadJson;
+import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.sealift.client.trust;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageName;
 import io.sealift.client.ImageNames;
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.ImageDigest;
-import io.sealift.release.LaterPrefix;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.model.release.LaterPrefix;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,12 +2,12 @@ package io.sealift.client.trust;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellWord;
-import io.sealift.file.Directories;
-import io.sealift.privilege.OpenedFile;
-import io.sealift.privilege.Subprocesses;
-import io.sealift.protocol.ForeignText;
-import io.sealift.publisher.ImageStatement;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.Subprocesses;
+import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherSignature;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

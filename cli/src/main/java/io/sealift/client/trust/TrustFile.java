@@ -1,17 +1,17 @@
 package io.sealift.client.trust;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageName;
-import io.sealift.api.SignatureJson;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
-import io.sealift.privilege.OpenedFile;
-import io.sealift.publisher.ImageStatement;
-import io.sealift.publisher.PublisherKey;
-import io.sealift.publisher.PublisherSignature;
-import io.sealift.release.LaterPrefix;
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.SignatureJson;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

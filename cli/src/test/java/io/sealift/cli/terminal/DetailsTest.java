@@ -2,11 +2,11 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.JobJson;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.WithCoordinator;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

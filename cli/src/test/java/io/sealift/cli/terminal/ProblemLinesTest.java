@@ -2,11 +2,11 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.Open;
-import io.sealift.api.Problem;
-import io.sealift.api.ProblemBuilder;
-import io.sealift.api.ProblemConsequenceBuilder;
-import io.sealift.api.Remedy;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.ProblemBuilder;
+import io.sealift.protocol.api.ProblemConsequenceBuilder;
+import io.sealift.protocol.api.Remedy;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.Open;
-import io.sealift.api.ProgramJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.ProgramJson;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

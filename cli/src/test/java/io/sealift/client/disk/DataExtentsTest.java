@@ -2,7 +2,7 @@ package io.sealift.client.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.SnapshotGeometry;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;

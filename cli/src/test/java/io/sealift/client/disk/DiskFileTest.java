@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.sealift.disk.FileDisk;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.model.SnapshotGeometry;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;

@@ -2,9 +2,9 @@ package io.sealift.client.disk;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.layout.Qcow2Layout;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.FileDisk;
 import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
-import io.sealift.file.Directories;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,8 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * describes the imitation.
  */
 final class ImitatedNode {
-  private static final Path SCRIPT =
-      Path.of("../deploy/system-tests/src/test/resources/platforms/qm");
+  private static final Path SCRIPT = Path.of("../testing/system/src/test/resources/platforms/qm");
 
   final TestSite site;
   final List<String> notes = new CopyOnWriteArrayList<>();

@@ -2,8 +2,8 @@ package io.sealift.client.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.FollowApi.HostReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.sealift.client.follow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.view.SiteImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.Notes;
-import io.sealift.file.Directories;
-import io.sealift.view.DecisionStamp;
-import io.sealift.view.NameHistory;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.Build;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.RegionId;
-import io.sealift.view.DecisionStamp;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.view.DecisionStamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

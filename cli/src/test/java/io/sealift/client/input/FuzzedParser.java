@@ -2,6 +2,7 @@ package io.sealift.client.input;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2Clusters;
 import io.sealift.client.download.ChecksumList;
@@ -15,10 +16,9 @@ import io.sealift.client.nbd.ScriptedPeer;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.disk.FileDisk;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.MessageFormatException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.api.BootFindings.Firmware;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.protocol.api.BootFindings.Firmware;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.Jazzer;
+import io.sealift.blocks.patch.Reuse;
 import io.sealift.client.nbd.ScriptedPeer;
-import io.sealift.patch.Reuse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.sealift.client.layout;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.model.SnapshotGeometry;
 import java.io.IOException;
 import java.io.RandomAccessFile;

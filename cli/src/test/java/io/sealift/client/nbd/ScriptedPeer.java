@@ -2,8 +2,8 @@ package io.sealift.client.nbd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.disk.FileDisk;
-import io.sealift.protocol.ForeignText;
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.protocol.message.ForeignText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.CheckedBlock;
-import io.sealift.disk.Disk;
-import io.sealift.disk.FileDisk;
-import io.sealift.disk.SegmentWriter;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;

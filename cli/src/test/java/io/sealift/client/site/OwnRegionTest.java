@@ -2,8 +2,8 @@ package io.sealift.client.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.authority.CertificateAuthority;
-import io.sealift.tls.Pem;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,19 +2,19 @@ package io.sealift.client.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountApi.SessionJson;
-import io.sealift.api.Open;
-import io.sealift.api.SitesJson;
-import io.sealift.api.SitesJson.SiteAgentJson;
-import io.sealift.api.SitesJson.SiteJson;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.site.SavedSites.SavedSite;
-import io.sealift.file.AtomicFile;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Endpoint;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountApi.SessionJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.SitesJson;
+import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.api.SitesJson.SiteJson;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -3,11 +3,11 @@ package io.sealift.client.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.transfer.UploadPatch;
 import io.sealift.client.disk.DiskFile;
-import io.sealift.delta.UploadPatch;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.patch.UnitPool;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

@@ -3,8 +3,8 @@ package io.sealift.client.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.client.layout.DiskLayout;
-import io.sealift.disk.Blocks;
 import io.sealift.model.SnapshotGeometry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.network.AgentPorts;
-import io.sealift.network.Proxies;
-import io.sealift.protocol.Endpoint;
+import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.Proxies;
+import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;

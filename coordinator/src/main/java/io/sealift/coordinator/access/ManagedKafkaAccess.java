@@ -1,17 +1,17 @@
 package io.sealift.coordinator.access;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Suspended;
-import io.sealift.kafka.ClusterProvisioner;
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.TopicMismatchException;
-import io.sealift.kafka.TopicProvisioner;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.Schedule;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicMismatchException;
+import io.sealift.net.kafka.TopicProvisioner;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.schedule.Schedule;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

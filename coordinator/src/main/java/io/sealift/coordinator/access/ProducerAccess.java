@@ -2,10 +2,10 @@ package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.kafka.ClusterProvisioner;
-import io.sealift.kafka.Principals;
-import io.sealift.kafka.Producers;
 import io.sealift.model.AccountId;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Producers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

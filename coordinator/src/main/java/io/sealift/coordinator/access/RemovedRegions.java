@@ -1,9 +1,9 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.state.Region;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.model.IdSource;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

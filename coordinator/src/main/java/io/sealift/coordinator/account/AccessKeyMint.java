@@ -2,7 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.IdSource;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 

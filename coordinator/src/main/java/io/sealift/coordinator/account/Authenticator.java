@@ -1,18 +1,18 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.account.Credentials.Status;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.Hex;
 import io.sealift.model.ReadableTime;
-import io.sealift.signature.Acs3Signature;
-import io.sealift.signature.Acs3Signature.Authorization;
-import io.sealift.signature.Hashes;
-import io.sealift.signature.RpcSignature;
-import io.sealift.signature.SignedRequest;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.Acs3Signature;
+import io.sealift.security.signature.Acs3Signature.Authorization;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.signature.RpcSignature;
+import io.sealift.security.signature.SignedRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

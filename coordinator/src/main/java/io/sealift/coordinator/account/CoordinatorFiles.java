@@ -1,9 +1,9 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

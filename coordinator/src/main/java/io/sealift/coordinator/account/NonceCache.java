@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.connection.FairPlaces;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.AccountId;
+import io.sealift.net.server.FairPlaces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

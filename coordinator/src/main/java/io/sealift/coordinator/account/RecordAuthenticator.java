@@ -1,16 +1,16 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.CancelRequest;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.RequestOutline;
-import io.sealift.signature.RecordSignature;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CancelRequest;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.RequestOutline;
+import io.sealift.security.signature.RecordSignature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.account;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
-import io.sealift.telemetry.MetricNames;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

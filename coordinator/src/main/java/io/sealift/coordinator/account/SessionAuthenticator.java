@@ -1,12 +1,12 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.SessionToken;
-import io.sealift.signature.SignInLink;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.SessionToken;
+import io.sealift.security.signature.SignInLink;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.BearerToken;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.BearerToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

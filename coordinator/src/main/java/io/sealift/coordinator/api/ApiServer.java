@@ -1,10 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.config.Loopback;
-import io.sealift.connection.ConnectionGuard;
-import io.sealift.connection.OwnSockets;
-import io.sealift.connection.PathAnswer;
-import io.sealift.connection.WatchedTransport;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.RpcActions;
@@ -49,7 +44,12 @@ import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.network.PortKind;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.OwnSockets;
+import io.sealift.net.server.PathAnswer;
+import io.sealift.net.server.WatchedTransport;
+import io.sealift.runtime.config.Loopback;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.audit.AuditReader;
 import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.Authenticator;
@@ -20,8 +19,9 @@ import io.sealift.coordinator.query.OperationWatch;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
-import io.sealift.telemetry.Telemetry;
-import io.sealift.ticket.TicketSigner;
+import io.sealift.operations.audit.AuditReader;
+import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.security.ticket.TicketSigner;
 import java.time.InstantSource;
 import java.util.Optional;
 

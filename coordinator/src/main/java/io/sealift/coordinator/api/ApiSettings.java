@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.model.RegionId;
-import io.sealift.tls.ApiCertificates;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.security.tls.ApiCertificates;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.connection.PreparedEngines;
-import io.sealift.tls.ApiCertificates;
+import io.sealift.net.server.PreparedEngines;
+import io.sealift.security.tls.ApiCertificates;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.util.Set;

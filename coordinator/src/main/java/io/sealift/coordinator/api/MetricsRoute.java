@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.api.ApiRoute;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
 import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.protocol.api.ApiRoute;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.audit;
 
-import io.sealift.audit.AuditTrail;
+import io.sealift.operations.audit.AuditTrail;
 import java.util.Optional;
 
 /** Writes the coordinator's audit log. Safe for use by many threads. */

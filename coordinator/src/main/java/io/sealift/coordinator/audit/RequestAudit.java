@@ -1,16 +1,16 @@
 package io.sealift.coordinator.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.audit.AuditEntry;
-import io.sealift.audit.AuditEntry.Outcome;
-import io.sealift.audit.AuditEntry.What;
-import io.sealift.audit.AuditEntry.Who;
-import io.sealift.audit.AuditTrail;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.StrictJson;
+import io.sealift.operations.audit.AuditEntry;
+import io.sealift.operations.audit.AuditEntry.Outcome;
+import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
+import io.sealift.operations.audit.AuditTrail;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.StrictJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

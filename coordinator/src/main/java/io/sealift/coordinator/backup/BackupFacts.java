@@ -1,13 +1,13 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.BackupState;
-import io.sealift.api.BackupApi.MachineBackupJson;
-import io.sealift.api.Open;
-import io.sealift.backup.BackupDirectory.Stored;
-import io.sealift.backup.SealedBackup;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage.BackupsChecked;
+import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.List;

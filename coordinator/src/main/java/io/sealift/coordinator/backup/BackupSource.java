@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupContents;
-import io.sealift.backup.SealedBackup;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupDirectory;
-import io.sealift.backup.BackupDirectory.Stored;
-import io.sealift.file.Directories;
-import io.sealift.schedule.Schedule;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupContents;
-import io.sealift.backup.BackupParts;
-import io.sealift.backup.SealedBackup;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.model.Generation;
-import io.sealift.protocol.StrictJson;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.HashMap;

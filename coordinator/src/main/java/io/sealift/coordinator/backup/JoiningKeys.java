@@ -1,9 +1,9 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.api.RefusedException;
-import io.sealift.authority.JoinToken;
-import io.sealift.backup.JsonFile;
-import io.sealift.file.Directories;
+import io.sealift.operations.backup.JsonFile;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.authority.JoinToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.model.Generation;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;

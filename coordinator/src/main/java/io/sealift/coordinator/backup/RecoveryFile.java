@@ -1,10 +1,10 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupSigner;
-import io.sealift.backup.JsonFile;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.RecoveryKeys;
 import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.JsonFile;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupDirectory;
-import io.sealift.backup.BackupDirectory.Stored;
-import io.sealift.backup.BackupRetention;
-import io.sealift.backup.PublicRecoveryKey;
-import io.sealift.backup.RecoveryKeys;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.AgentMessage.BackupsChecked;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupRetention;
+import io.sealift.operations.backup.PublicRecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import java.util.List;
 import java.util.Optional;
 

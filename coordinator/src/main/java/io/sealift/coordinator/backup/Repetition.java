@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.schedule.Backoff;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupContents;
-import io.sealift.backup.BackupDirectory;
-import io.sealift.backup.BackupDirectory.Stored;
-import io.sealift.backup.BackupParts;
-import io.sealift.backup.SealedBackup;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 /**
  * Makes the head office's backups, exchanges backups with the sites, and restores the journal. The
- * file format is in {@code io.sealift.backup}.
+ * file format is in {@code io.sealift.operations.backup}.
  */
 @NullMarked
 package io.sealift.coordinator.backup;

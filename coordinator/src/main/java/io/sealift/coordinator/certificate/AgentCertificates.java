@@ -2,8 +2,8 @@ package io.sealift.coordinator.certificate;
 
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.tls.Expiry;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.security.tls.Expiry;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.certificate;
 
-import io.sealift.authority.CertificateDirectory;
-import io.sealift.authority.LoginString;
-import io.sealift.authority.RoleCertificate;
-import io.sealift.config.ConfigKey;
-import io.sealift.config.ConfigType;
-import io.sealift.config.ConfigValues;
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.Principals;
-import io.sealift.signature.AccessKey;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Principals;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.security.authority.CertificateDirectory;
+import io.sealift.security.authority.LoginString;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

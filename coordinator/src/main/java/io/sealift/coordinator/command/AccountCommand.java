@@ -1,9 +1,9 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.protocol.api.AccountRole;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

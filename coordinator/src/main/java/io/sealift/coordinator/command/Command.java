@@ -1,16 +1,16 @@
 package io.sealift.coordinator.command;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.Refusal;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

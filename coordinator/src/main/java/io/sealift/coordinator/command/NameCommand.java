@@ -1,7 +1,7 @@
 package io.sealift.coordinator.command;
 
-import io.sealift.api.FollowApi;
-import io.sealift.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.VersionApi.RuleChange;
 import java.util.List;
 import java.util.Optional;
 

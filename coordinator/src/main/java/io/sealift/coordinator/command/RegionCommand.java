@@ -1,8 +1,8 @@
 package io.sealift.coordinator.command;
 
-import io.sealift.api.RegionChange;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RegionChange;
 import java.util.List;
 import java.util.Optional;
 

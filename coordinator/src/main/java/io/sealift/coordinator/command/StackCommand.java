@@ -1,6 +1,6 @@
 package io.sealift.coordinator.command;
 
-import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.message.CopyRequest;
 import java.util.Map;
 import java.util.Optional;
 

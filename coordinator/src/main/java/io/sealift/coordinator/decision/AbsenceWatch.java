@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.model.RegionId;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.Build;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
@@ -32,6 +31,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RequestToken;
+import io.sealift.protocol.api.Build;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.JobState;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
@@ -53,7 +47,13 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
+import io.sealift.protocol.message.CopyRequest;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

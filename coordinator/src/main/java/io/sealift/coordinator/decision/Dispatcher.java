@@ -21,7 +21,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.message.AgentMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.JobKind;
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.key.KeyReports;
@@ -27,11 +25,13 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.ReportMessage.AttemptReport;
-import io.sealift.schedule.Backoff;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.runtime.schedule.Backoff;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
@@ -15,9 +12,12 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RequestToken;
-import io.sealift.protocol.CancelRequest;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.RequestOutline;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CancelRequest;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.RequestOutline;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;

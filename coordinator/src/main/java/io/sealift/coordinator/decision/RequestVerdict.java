@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.protocol.api.Refusal;
 
 /** The result of a request from Kafka. */
 public sealed interface RequestVerdict {

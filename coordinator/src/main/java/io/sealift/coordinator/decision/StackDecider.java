@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.StackCommand;
@@ -25,6 +24,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

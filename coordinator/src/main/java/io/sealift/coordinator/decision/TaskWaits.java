@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.Backoff;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Instant;
 import java.util.Optional;
 

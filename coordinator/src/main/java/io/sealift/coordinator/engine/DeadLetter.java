@@ -2,9 +2,9 @@ package io.sealift.coordinator.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.kafka.Topics;
-import io.sealift.protocol.ForeignText;
-import io.sealift.signature.Hashes;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.security.signature.Hashes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

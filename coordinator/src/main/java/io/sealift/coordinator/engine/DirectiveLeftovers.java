@@ -1,8 +1,8 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.kafka.AgeAwareHandler;
-import io.sealift.protocol.DirectiveMessage.RightWithdrawn;
-import io.sealift.protocol.DirectiveMessage.TicketKey;
+import io.sealift.net.kafka.AgeAwareHandler;
+import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
+import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

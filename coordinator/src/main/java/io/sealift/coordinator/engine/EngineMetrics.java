@@ -6,9 +6,9 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Changes.TargetMove;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.protocol.JobEventMessage;
-import io.sealift.telemetry.MetricNames;
-import io.sealift.telemetry.TargetMetricNames;
+import io.sealift.protocol.message.JobEventMessage;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Duration;
 
 /** Counts the engine's decisions after they became durable. Thread-safe. */

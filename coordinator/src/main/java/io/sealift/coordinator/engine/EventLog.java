@@ -2,8 +2,8 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.JobEventMessage;
-import io.sealift.telemetry.TraceScope;
+import io.sealift.protocol.message.JobEventMessage;
+import io.sealift.runtime.telemetry.TraceScope;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.Topics;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.Generation;
-import io.sealift.protocol.JournalPosition;
+import io.sealift.protocol.message.JournalPosition;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;

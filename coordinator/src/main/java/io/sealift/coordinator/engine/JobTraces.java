@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.TraceParent;
-import io.sealift.signature.Hashes;
+import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 

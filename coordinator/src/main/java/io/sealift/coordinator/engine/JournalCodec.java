@@ -1,11 +1,11 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
-import io.sealift.file.DataFormat;
-import io.sealift.kafka.Topics;
 import io.sealift.model.Generation;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.file.DataFormat;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.file.AtomicFile;
 import io.sealift.model.Generation;
-import io.sealift.protocol.JournalHistory;
-import io.sealift.protocol.JournalPosition;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,21 +1,21 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.kafka.Topics;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.TaskHead;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TaskHead;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

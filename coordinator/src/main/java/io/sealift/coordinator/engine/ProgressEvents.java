@@ -6,7 +6,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.IdSource;
-import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.message.JobEventMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

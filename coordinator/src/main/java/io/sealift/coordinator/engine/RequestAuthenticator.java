@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;

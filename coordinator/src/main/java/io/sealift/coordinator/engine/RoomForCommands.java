@@ -1,11 +1,11 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

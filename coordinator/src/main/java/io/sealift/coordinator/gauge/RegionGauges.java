@@ -1,8 +1,6 @@
 package io.sealift.coordinator.gauge;
 
 import io.micrometer.core.instrument.Tags;
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.Open;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.RegionViews;
@@ -13,11 +11,13 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.model.RegionId;
 import io.sealift.model.WriteRefusal;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.WriteProblem;
-import io.sealift.telemetry.MetricNames;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.WriteProblem;
+import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

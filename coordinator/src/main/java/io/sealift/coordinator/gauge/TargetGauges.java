@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.index.SegmentIndex;
-import io.sealift.telemetry.TargetMetricNames;
+import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
-import io.sealift.telemetry.SiteMetricNames;
+import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.BackupState;
-import io.sealift.api.BackupApi.MachineBackupJson;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.CertificateJson;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionReader;
@@ -13,8 +11,10 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.SteadyClock;
-import io.sealift.tls.Expiry;
+import io.sealift.protocol.api.CertificateJson;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.security.tls.Expiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

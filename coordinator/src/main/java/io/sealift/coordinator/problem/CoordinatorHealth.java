@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.protocol.api.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.Open;
-import io.sealift.api.Problem;
-import io.sealift.api.Problem.Severity;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.Problem.Severity;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.ForeignText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
+import io.sealift.protocol.api.Problem;
 
 /** Makes the message of a problem fit into its first line, however long its names are. */
 final class Headline {

@@ -1,9 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.FollowApi;
-import io.sealift.api.FollowApi.FollowerState;
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameId;
@@ -11,6 +7,10 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.FollowApi.FollowerState;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
 import io.sealift.coordinator.command.AccountCommand.SaveWebhook;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.coordinator.state.Webhook.EventType;
-import io.sealift.telemetry.Traces;
+import io.sealift.protocol.api.Problem;
+import io.sealift.runtime.telemetry.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
-import io.sealift.api.RegionJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.certificate.ClusterCertificates;
@@ -11,8 +9,10 @@ import io.sealift.coordinator.query.RuleScan;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.Schedule;
-import io.sealift.schedule.SteadyClock;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.SteadyClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

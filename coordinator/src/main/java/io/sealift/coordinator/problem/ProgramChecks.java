@@ -1,17 +1,17 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.AgentJson;
-import io.sealift.api.FollowApi;
-import io.sealift.api.ProgramJson;
-import io.sealift.api.ProgramJson.ProgramAge;
-import io.sealift.api.RegionJson;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.ProgramJson;
+import io.sealift.protocol.api.ProgramJson.ProgramAge;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.Remedy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
@@ -19,6 +17,8 @@ import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Remedy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

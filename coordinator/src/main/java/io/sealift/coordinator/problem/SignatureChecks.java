@@ -1,9 +1,9 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

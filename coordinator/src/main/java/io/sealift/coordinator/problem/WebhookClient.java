@@ -2,18 +2,18 @@ package io.sealift.coordinator.problem;
 
 import static java.util.stream.Collectors.joining;
 
-import io.sealift.api.Problem;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
-import io.sealift.http.WebRequest;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
-import io.sealift.network.Proxies;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.StrictJson;
-import io.sealift.tls.MachineTrust;
+import io.sealift.net.dial.Proxies;
+import io.sealift.net.http.WebRequest;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.tls.MachineTrust;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.progress;
 
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.LinkProbe;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.LinkProbe;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.api.SitesJson.SiteAgentJson;
-import io.sealift.api.SitesJson.SiteJson;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.AgentMessage.ViewApplied;
-import io.sealift.protocol.AgentRegistry;
-import io.sealift.protocol.Endpoint;
-import io.sealift.schedule.Backoff;
+import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.api.SitesJson.SiteJson;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.ViewApplied;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.sealift.coordinator.progress;
 
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.kafka.AgeAwareHandler;
-import io.sealift.kafka.KafkaHealth;
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.RegionCodec;
-import io.sealift.kafka.SiteBudget;
-import io.sealift.kafka.TopicReader;
-import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.ReportMessage;
+import io.sealift.net.kafka.AgeAwareHandler;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.RegionCodec;
+import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.ReportMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.protocol.StageTimes;
+import io.sealift.protocol.message.StageTimes;
 import java.util.List;
 
 /**

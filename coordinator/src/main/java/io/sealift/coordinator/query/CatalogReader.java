@@ -1,12 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.KeyJson;
-import io.sealift.api.Open;
-import io.sealift.api.OperationJson;
-import io.sealift.api.OperationState;
-import io.sealift.api.SnapshotJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -33,7 +26,14 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.message.KeyDescription;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

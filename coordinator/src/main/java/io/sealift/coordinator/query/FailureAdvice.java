@@ -1,13 +1,13 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.JobKind;
-import io.sealift.api.Open;
-import io.sealift.api.Remedy;
-import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.util.Optional;
 
 /** Tells users what to do after a failure. */

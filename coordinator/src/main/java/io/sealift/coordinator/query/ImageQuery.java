@@ -1,17 +1,17 @@
 package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.coordinator.state.index.MergedList;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

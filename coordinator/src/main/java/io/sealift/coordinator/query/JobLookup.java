@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.JobJson;
-import io.sealift.api.TimelineJson;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.TimelineJson;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;

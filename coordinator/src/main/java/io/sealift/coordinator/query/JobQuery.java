@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.index.JobIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobState;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

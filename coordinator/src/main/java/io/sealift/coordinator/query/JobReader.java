@@ -1,12 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.JobJson;
-import io.sealift.api.Open;
-import io.sealift.api.TargetJson;
-import io.sealift.api.TargetJson.FailureJson;
-import io.sealift.api.TargetJson.TargetDisk;
-import io.sealift.api.TargetStateName;
-import io.sealift.api.TimelineJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -29,6 +22,13 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.TargetJson;
+import io.sealift.protocol.api.TargetJson.FailureJson;
+import io.sealift.protocol.api.TargetJson.TargetDisk;
+import io.sealift.protocol.api.TargetStateName;
+import io.sealift.protocol.api.TimelineJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

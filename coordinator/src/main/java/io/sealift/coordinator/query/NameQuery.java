@@ -1,13 +1,13 @@
 package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;

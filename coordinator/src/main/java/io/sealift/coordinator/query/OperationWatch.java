@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.JobState;
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.OperationState;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.NameId;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobState;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;

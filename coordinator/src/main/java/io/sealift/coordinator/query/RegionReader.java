@@ -1,10 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.AgentJson;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.Open;
-import io.sealift.api.RegionJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
@@ -18,7 +13,12 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

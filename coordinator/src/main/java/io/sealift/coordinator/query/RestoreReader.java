@@ -1,13 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.Open;
-import io.sealift.api.OperationJson;
-import io.sealift.api.OperationState;
-import io.sealift.api.RestoreJson;
-import io.sealift.api.RestoreJson.HeldRule;
-import io.sealift.api.RestoreJson.RegionComparison;
-import io.sealift.api.RestoreJson.SuspendedAccessKey;
-import io.sealift.api.RestoreJson.SuspendedShare;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -27,6 +19,14 @@ import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.RestoreJson;
+import io.sealift.protocol.api.RestoreJson.HeldRule;
+import io.sealift.protocol.api.RestoreJson.RegionComparison;
+import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
+import io.sealift.protocol.api.RestoreJson.SuspendedShare;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.KeyPermission;
-import io.sealift.api.NameJson;
-import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.api.Open;
-import io.sealift.api.TargetJson.FailureJson;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.ClusterState;
@@ -13,6 +11,8 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImportedFrom;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -9,6 +7,8 @@ import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Importer;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -18,8 +15,11 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,10 +2,6 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.ImageName;
-import io.sealift.api.KeyPermission;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
@@ -23,6 +19,10 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.RefusedException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

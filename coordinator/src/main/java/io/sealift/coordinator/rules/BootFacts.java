@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.BootFindings.Firmware;
-import io.sealift.api.Build;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -9,6 +7,8 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.protocol.api.BootFindings.Firmware;
+import io.sealift.protocol.api.Build;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

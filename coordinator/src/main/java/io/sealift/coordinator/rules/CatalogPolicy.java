@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.Transfer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -8,7 +8,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.ClusterState;
@@ -13,9 +10,12 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyTargetRequest;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.protocol.message.Transfer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

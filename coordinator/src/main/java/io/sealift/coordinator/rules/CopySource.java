@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.Map;
 import java.util.Optional;
 

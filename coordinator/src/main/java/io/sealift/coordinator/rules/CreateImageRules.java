@@ -2,9 +2,6 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -19,6 +16,9 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.state.ClusterState;
@@ -15,6 +12,9 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.Transfer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageName;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -10,10 +7,13 @@ import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.state.Account;
@@ -18,6 +15,9 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

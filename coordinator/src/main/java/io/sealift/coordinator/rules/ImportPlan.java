@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.VersionId;
@@ -9,7 +7,9 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.protocol.message.Transfer;
 import java.util.List;
 import java.util.Optional;
 

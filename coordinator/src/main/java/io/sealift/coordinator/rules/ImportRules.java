@@ -1,10 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Build;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportedFrom;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -18,8 +13,13 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.Transfer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

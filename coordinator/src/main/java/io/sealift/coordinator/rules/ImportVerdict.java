@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImportAnswer.Outcome;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.protocol.api.ImportAnswer.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.BootFindings;
-import io.sealift.api.BootFindings.Firmware;
-import io.sealift.api.Build;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ImageProfile.Traits;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.protocol.api.BootFindings.Firmware;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -10,6 +9,7 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.KeyPermission;
-import io.sealift.api.RefusedException;
-import io.sealift.api.SiteApi;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -15,6 +12,9 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.SiteApi;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

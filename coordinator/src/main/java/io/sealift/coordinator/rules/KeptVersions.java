@@ -1,6 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
@@ -12,6 +11,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

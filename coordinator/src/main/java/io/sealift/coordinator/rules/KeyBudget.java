@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

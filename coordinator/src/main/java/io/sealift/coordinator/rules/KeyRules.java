@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
 import io.sealift.coordinator.command.CatalogCommand.Existing;
@@ -14,8 +12,10 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Image;
@@ -16,6 +15,7 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

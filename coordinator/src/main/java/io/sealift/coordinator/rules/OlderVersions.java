@@ -1,6 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.BaseJson;
+import io.sealift.blocks.patch.Pages;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
@@ -12,9 +12,9 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.patch.Pages;
-import io.sealift.protocol.SourceSnapshot;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.BaseJson;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.Transfer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

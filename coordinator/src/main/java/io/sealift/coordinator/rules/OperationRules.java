@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.OperationState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -9,6 +7,8 @@ import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 

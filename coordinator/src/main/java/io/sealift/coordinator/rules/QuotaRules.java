@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
-import io.sealift.config.ByteSize;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.config.ByteSize;
 import java.util.List;
 import java.util.Optional;
 

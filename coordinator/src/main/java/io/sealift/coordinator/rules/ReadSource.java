@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -11,8 +8,11 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

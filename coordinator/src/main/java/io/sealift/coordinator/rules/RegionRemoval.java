@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.RefusedException;
-import io.sealift.api.RegionApi.RegionRemovalJson;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
@@ -14,6 +11,9 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionApi.RegionRemovalJson;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.BandwidthCalendar;
-import io.sealift.api.RefusedException;
-import io.sealift.api.RegionChange;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionChange;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.VersionApi.RuleChange;
-import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -14,7 +11,10 @@ import io.sealift.coordinator.state.ReplicationRule.Target;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.VersionApi.RuleTarget;
+import io.sealift.protocol.message.Transfer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

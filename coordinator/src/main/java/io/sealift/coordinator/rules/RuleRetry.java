@@ -1,13 +1,13 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
 
 /** A rule does not start a cancelled copy again by itself. It waits until a user retries it. */
 public final class RuleRetry {

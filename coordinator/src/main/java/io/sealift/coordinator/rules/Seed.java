@@ -1,8 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -11,6 +8,9 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

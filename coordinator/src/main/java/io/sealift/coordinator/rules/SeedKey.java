@@ -1,9 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImportAnswer.Outcome;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.JobKind;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -14,6 +10,10 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImportAnswer.Outcome;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.stream.Stream;
 

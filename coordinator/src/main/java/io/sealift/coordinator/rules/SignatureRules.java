@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
-import io.sealift.publisher.ImageStatement;
-import io.sealift.publisher.PublisherKey;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

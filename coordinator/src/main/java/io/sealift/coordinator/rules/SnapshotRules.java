@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
 import io.sealift.coordinator.state.ClusterState;
@@ -9,7 +7,9 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.Transfer;
 import java.util.List;
 import java.util.Optional;
 

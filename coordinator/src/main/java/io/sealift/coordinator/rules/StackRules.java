@@ -2,9 +2,6 @@ package io.sealift.coordinator.rules;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.api.JobState;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.command.StackCommand.UpdateStack;
 import io.sealift.coordinator.state.ClusterState;
@@ -12,6 +9,9 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;

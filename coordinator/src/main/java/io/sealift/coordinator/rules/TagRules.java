@@ -1,7 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
@@ -16,6 +14,8 @@ import io.sealift.coordinator.state.Stack;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.config.ConfigType;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.config.ConfigType;
 import java.util.Optional;
 import java.util.stream.Stream;
 

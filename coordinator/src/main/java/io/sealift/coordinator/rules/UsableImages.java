@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 
 /** Refuses work with images and snapshots that cannot be used, and names the reason. */

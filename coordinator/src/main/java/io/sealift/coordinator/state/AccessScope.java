@@ -1,11 +1,11 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.AccessScopeJson;
-import io.sealift.api.ImageName;
-import io.sealift.api.KeyPermission;
-import io.sealift.api.Open;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.Open;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

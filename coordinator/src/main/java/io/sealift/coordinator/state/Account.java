@@ -1,9 +1,9 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.AccountRole;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.Right;
+import io.sealift.protocol.api.AccountRole;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.model.digest.ImageDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

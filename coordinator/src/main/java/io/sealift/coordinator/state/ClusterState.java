@@ -26,7 +26,7 @@ import io.sealift.coordinator.state.index.WorkIndex;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.message.KeyState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

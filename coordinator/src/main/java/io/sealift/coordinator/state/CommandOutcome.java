@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.Refusal;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.Refusal;
 import java.time.Instant;
 import java.util.Optional;
 

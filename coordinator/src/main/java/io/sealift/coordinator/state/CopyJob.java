@@ -1,9 +1,6 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
@@ -11,6 +8,9 @@ import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

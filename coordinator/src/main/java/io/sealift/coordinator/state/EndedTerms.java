@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.protocol.JournalHistory;
+import io.sealift.protocol.message.JournalHistory;
 import java.util.List;
 
 /** The earlier terms of the {@link JournalHistory}. They change only at a takeover. */

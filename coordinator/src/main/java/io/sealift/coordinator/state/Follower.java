@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.FollowApi.FollowerState;
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.api.Remedy;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.api.FollowApi.FollowerState;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.StrictJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

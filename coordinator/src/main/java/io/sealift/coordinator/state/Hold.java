@@ -3,7 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Quotation;
+import io.sealift.protocol.message.Quotation;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -1,10 +1,6 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sealift.api.Build;
-import io.sealift.api.ImageStatus;
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
@@ -12,6 +8,10 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageStatus;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

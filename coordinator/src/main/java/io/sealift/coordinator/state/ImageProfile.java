@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.Build;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.ImageId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;

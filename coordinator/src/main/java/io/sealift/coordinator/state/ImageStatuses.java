@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.ImageStatus;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;

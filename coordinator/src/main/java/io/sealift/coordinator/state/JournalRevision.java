@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.protocol.JournalHistory;
-import io.sealift.protocol.JournalPosition;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
 import java.time.Instant;
 import java.util.List;
 

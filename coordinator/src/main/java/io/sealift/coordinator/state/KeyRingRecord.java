@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.KeyRingCondition;
 import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.KeyRingCondition;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;

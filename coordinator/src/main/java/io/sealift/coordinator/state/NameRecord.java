@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.Build;
-import io.sealift.view.NameHistory;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.view.NameHistory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.Build;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.Version.Status;
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;

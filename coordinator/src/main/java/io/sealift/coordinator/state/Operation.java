@@ -1,7 +1,6 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.sealift.api.OperationState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
@@ -9,7 +8,8 @@ import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

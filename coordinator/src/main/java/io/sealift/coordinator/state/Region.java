@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.kafka.Principals;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Principals;
 import java.time.Instant;
 import java.util.Optional;
 

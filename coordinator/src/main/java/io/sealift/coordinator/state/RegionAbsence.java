@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
-import io.sealift.protocol.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage;
 import java.time.Instant;
 import java.util.Optional;
 

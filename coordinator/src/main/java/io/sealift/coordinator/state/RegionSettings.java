@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.BandwidthCalendar;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
 import java.util.Optional;
 
 /**

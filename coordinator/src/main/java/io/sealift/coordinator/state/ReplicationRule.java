@@ -1,11 +1,11 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.NameJson;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
-import io.sealift.publisher.PublisherKey;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.StrictJson;
-import io.sealift.view.DecisionStamp;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.view.DecisionStamp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

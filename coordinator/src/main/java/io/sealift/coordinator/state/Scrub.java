@@ -2,7 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotCheck;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.message.SegmentReceipt;
 
 /**
  * A finished segment of a snapshot that is being created. Several attempts may have written it; the

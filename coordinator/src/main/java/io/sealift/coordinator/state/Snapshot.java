@@ -1,18 +1,18 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.digest.DiskDigest;
-import io.sealift.digest.DiskSketch;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.SnapshotCheck;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.SourceSnapshot;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.DiskSketch;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SourceSnapshot;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Optional;

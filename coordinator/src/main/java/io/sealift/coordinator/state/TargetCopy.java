@@ -1,15 +1,15 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SourceSnapshot;
-import io.sealift.protocol.Transfer;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.Transfer;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.KeyRingCondition;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.message.PreparedSnapshot;
 import java.util.Optional;
 import java.util.stream.Stream;
 

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import io.sealift.api.ImportedFrom;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.security.publisher.PublisherSignature;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.Build;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
-import io.sealift.publisher.ImageStatement;
+import io.sealift.protocol.api.Build;
+import io.sealift.security.publisher.ImageStatement;
 import java.util.Comparator;
 
 /**

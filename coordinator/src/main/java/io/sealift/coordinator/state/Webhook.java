@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.Problem;
-import io.sealift.api.RefusedException;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RefusedException;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;

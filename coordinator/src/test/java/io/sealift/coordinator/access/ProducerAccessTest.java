@@ -2,16 +2,16 @@ package io.sealift.coordinator.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestRegions;
-import io.sealift.kafka.Principals;
-import io.sealift.kafka.Producers;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
-import io.sealift.signature.AccessKey;
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.Producers;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.security.signature.AccessKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.sealift.coordinator.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountRole;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

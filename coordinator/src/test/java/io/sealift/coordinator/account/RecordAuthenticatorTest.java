@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.kafka.Topics;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.signature.RecordSignature;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.security.signature.RecordSignature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

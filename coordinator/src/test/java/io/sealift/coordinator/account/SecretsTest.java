@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.RandomIdSource;
-import io.sealift.signature.AccessKey;
-import io.sealift.ticket.TextVerifier;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.ticket.TextVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,8 +7,6 @@ import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
@@ -17,6 +15,8 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

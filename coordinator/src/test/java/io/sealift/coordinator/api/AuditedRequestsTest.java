@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.api.Reason;
 import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.Reason;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.BackupApi;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.RecoveryKeys;
 import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.protocol.StrictJson;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.message.StrictJson;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;

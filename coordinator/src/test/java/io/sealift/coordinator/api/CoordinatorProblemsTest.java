@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.Endpoint;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.EngineUnavailableException;
@@ -10,6 +7,9 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.TraceParent;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

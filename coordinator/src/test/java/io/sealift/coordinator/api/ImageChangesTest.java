@@ -4,11 +4,11 @@ import static io.sealift.coordinator.api.FakeJournal.ALICE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.StrictJson;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,13 +7,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.AccountRole;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.StrictJson;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.AccessKey;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,12 +3,12 @@ package io.sealift.coordinator.api;
 import static io.sealift.coordinator.api.ApiFixture.ADMIN_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.SiteApi.Joining;
-import io.sealift.authority.JoinToken;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.api.SiteApi.Joining;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.authority.JoinToken;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;

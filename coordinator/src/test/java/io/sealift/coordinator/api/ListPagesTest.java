@@ -5,13 +5,13 @@ import static io.sealift.coordinator.api.FakeJournal.BOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

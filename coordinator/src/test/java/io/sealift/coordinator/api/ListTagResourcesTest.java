@@ -3,12 +3,12 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

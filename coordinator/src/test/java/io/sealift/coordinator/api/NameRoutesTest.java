@@ -7,7 +7,6 @@ import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -20,7 +19,8 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.security.signature.AccessKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -6,9 +6,9 @@ import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.kafka.AgentListener;
-import io.sealift.kafka.Topics;
-import io.sealift.protocol.StrictJson;
+import io.sealift.net.kafka.AgentListener;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.StrictJson;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;

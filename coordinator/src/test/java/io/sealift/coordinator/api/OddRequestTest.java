@@ -3,9 +3,9 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

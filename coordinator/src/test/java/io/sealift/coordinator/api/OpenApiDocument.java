@@ -7,7 +7,7 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
 import io.sealift.coordinator.api.rest.MetaResource;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -6,10 +6,6 @@ import static io.sealift.coordinator.api.FakeJournal.ALICE;
 import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.TransferApi;
-import io.sealift.api.VersionApi;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.decision.lifecycle.Rebuilding;
 import io.sealift.coordinator.problem.ProblemCode;
@@ -17,6 +13,10 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.api.VersionApi;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

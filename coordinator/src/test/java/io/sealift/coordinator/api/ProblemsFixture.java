@@ -6,14 +6,14 @@ import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.AccountRole;
-import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.RegionId;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

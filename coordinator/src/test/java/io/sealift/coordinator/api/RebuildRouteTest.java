@@ -3,7 +3,6 @@ package io.sealift.coordinator.api;
 import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.CancelOperation;
 import io.sealift.coordinator.command.Command.RebuildRegion;
@@ -15,6 +14,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.Reason;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -4,8 +4,6 @@ import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.AccountRole;
-import io.sealift.api.KeyPermission;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
@@ -13,6 +11,8 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.KeyPermission;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

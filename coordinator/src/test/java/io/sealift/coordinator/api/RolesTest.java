@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

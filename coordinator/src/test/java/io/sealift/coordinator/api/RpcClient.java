@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.Acs3Signature;
-import io.sealift.signature.RpcSignature;
-import io.sealift.signature.SignedRequest;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.Acs3Signature;
+import io.sealift.security.signature.RpcSignature;
+import io.sealift.security.signature.SignedRequest;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -2,8 +2,6 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Reason;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -18,9 +16,11 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.Transfer;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;

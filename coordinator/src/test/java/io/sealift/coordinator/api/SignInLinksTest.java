@@ -2,8 +2,8 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.signature.BearerToken;
-import io.sealift.signature.SignInLink;
+import io.sealift.security.signature.BearerToken;
+import io.sealift.security.signature.SignInLink;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;

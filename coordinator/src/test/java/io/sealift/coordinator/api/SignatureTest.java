@@ -3,12 +3,12 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.model.AccountId;
-import io.sealift.signature.AccessKey;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.security.signature.AccessKey;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;

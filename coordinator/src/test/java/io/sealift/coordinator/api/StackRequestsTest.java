@@ -2,8 +2,6 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
@@ -13,8 +11,10 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

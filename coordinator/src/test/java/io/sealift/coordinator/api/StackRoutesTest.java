@@ -3,13 +3,13 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -3,11 +3,11 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.model.AccountId;
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.BearerToken;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.BearerToken;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.audit.AuditTrail;
 import io.sealift.model.RandomIdSource;
-import io.sealift.protocol.StrictJson;
+import io.sealift.operations.audit.AuditTrail;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.backup.BackupContents;
-import io.sealift.backup.BackupParts;
-import io.sealift.backup.SealedBackup;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

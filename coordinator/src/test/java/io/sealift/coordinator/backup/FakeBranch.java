@@ -2,10 +2,6 @@ package io.sealift.coordinator.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.backup.BackupSigner;
-import io.sealift.backup.PublicRecoveryKey;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.SealedBackup;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
@@ -13,8 +9,12 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.view.ViewMessage;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.PublicRecoveryKey;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.view.ViewMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;

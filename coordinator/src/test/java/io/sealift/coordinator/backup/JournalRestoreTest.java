@@ -3,14 +3,14 @@ package io.sealift.coordinator.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.kafka.KafkaSettings;
 import io.sealift.model.Generation;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.protocol.api.AccountRole;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

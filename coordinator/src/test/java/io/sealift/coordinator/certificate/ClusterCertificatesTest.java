@@ -2,18 +2,18 @@ package io.sealift.coordinator.certificate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.CertificateJson;
-import io.sealift.authority.CertificateAuthority;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.tls.Expiry;
-import io.sealift.tls.Pem;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.protocol.api.CertificateJson;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -22,7 +22,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

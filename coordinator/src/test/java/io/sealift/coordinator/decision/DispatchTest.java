@@ -21,7 +21,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
@@ -10,8 +9,9 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -5,14 +5,14 @@ import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.FollowApi;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.RegionId;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.FollowApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

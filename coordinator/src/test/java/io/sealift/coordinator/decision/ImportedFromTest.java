@@ -8,8 +8,6 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -17,6 +15,8 @@ import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportedFrom;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

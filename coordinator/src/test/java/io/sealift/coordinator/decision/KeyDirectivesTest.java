@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.key.KeyDirectives;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -12,11 +11,12 @@ import io.sealift.model.AgentId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.WrappedKey;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

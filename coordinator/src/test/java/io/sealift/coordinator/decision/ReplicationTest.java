@@ -21,7 +21,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

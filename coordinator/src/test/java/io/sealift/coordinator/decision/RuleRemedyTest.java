@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.model.KeyId;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

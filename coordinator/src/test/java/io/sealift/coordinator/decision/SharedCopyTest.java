@@ -8,8 +8,6 @@ import static io.sealift.coordinator.decision.FakeRegions.copy;
 import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
@@ -19,6 +17,8 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

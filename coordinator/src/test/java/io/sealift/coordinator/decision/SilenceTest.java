@@ -7,7 +7,6 @@ import static io.sealift.coordinator.decision.FakeRegions.copy;
 import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.CopyTask;
@@ -15,7 +14,8 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

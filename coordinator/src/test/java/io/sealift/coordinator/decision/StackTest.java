@@ -1,16 +1,14 @@
 package io.sealift.coordinator.decision;
 
-import static io.sealift.api.ImageStatus.AVAILABLE;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.BOLD;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static io.sealift.coordinator.decision.FakeRegions.WEST;
 import static io.sealift.coordinator.decision.FakeRegions.to;
+import static io.sealift.protocol.api.ImageStatus.AVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
@@ -37,8 +35,10 @@ import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.CopyTargetRequest;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

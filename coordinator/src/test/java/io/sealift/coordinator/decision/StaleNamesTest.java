@@ -4,13 +4,13 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.TaskHead;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

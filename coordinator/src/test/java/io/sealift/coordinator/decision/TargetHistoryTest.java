@@ -13,7 +13,7 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.AccountRole;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountRole;
 import java.time.Instant;
 import java.util.Arrays;
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.api.ImportRequest;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.rules.DiskIds;
@@ -11,8 +10,9 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CopyTargetRequest;
-import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.protocol.message.SourceSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

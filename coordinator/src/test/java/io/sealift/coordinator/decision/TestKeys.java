@@ -3,8 +3,8 @@ package io.sealift.coordinator.decision;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
 import java.time.Instant;
 import java.util.Optional;
 

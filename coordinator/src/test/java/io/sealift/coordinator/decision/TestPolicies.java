@@ -5,7 +5,7 @@ import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.TransferRule;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

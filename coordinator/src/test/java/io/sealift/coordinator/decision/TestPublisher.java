@@ -1,10 +1,10 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.publisher.ImageStatement;
-import io.sealift.publisher.PublisherKey;
-import io.sealift.publisher.PublisherSignature;
-import io.sealift.signature.Hashes;
-import io.sealift.ticket.Ed25519;
+import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.Ed25519;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,10 +2,10 @@ package io.sealift.coordinator.decision;
 
 import static java.util.Optional.empty;
 
-import io.sealift.api.VersionApi.RuleChange;
-import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.NameCommand.Replicate;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.VersionApi.RuleTarget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -14,7 +14,7 @@ import io.sealift.coordinator.rules.TransferRule;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

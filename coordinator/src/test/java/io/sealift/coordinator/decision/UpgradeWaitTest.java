@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -20,7 +20,7 @@ import io.sealift.model.ClusterId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.StoreId;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

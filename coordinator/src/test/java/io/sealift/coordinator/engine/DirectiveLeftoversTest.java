@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.kafka.Topics;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.Generation;
-import io.sealift.protocol.JournalHistory;
-import io.sealift.protocol.JournalPosition;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.StrictJson;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.regex.Matcher;

@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotCheck;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.Problem;
 import io.sealift.coordinator.account.Identity;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.Problem;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.api.Problem;
-import io.sealift.api.RegionJson;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.ClusterState;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RegionJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

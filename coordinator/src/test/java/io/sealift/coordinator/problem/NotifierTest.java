@@ -2,8 +2,6 @@ package io.sealift.coordinator.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.Open;
-import io.sealift.api.Problem;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.command.AccountCommand.SaveWebhook;
 import io.sealift.coordinator.command.Command;
@@ -16,9 +14,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.Generation;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.Quotation;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.Quotation;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.problem;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

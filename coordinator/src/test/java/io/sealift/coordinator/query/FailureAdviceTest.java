@@ -2,8 +2,8 @@ package io.sealift.coordinator.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.JobKind;
 import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.JobKind;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 

@@ -2,9 +2,6 @@ package io.sealift.coordinator.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -21,8 +18,11 @@ import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.Transfer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

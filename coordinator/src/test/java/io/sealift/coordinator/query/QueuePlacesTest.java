@@ -2,8 +2,6 @@ package io.sealift.coordinator.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.TargetCopy;
@@ -14,7 +12,9 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.Transfer;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;

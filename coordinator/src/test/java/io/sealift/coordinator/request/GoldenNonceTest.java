@@ -3,8 +3,8 @@ package io.sealift.coordinator.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.NonceClaim;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.StrictJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.rules;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.api.RefusedException;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.sealift.coordinator.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.config.ConfigType;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.config.ConfigType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,7 +2,6 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -17,7 +16,8 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.SnapshotCheck;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

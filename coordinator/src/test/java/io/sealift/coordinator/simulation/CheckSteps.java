@@ -1,10 +1,10 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.SnapshotCheck;
-import io.sealift.protocol.SnapshotProblem;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,6 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
@@ -30,9 +28,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -10,6 +9,7 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,5 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobState;
-import io.sealift.api.OperationState;
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -21,8 +17,12 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.JobEventMessage;
-import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.message.JobEventMessage;
+import io.sealift.protocol.message.PreparedSnapshot;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

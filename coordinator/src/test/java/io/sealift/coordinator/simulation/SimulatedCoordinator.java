@@ -1,6 +1,5 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
@@ -18,10 +17,11 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,6 @@ package io.sealift.coordinator.simulation;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.JobState;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
@@ -20,8 +17,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyTargetRequest;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

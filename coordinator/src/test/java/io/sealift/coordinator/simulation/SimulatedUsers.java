@@ -2,9 +2,6 @@ package io.sealift.coordinator.simulation;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.TransferApi.UploadedDisk;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
@@ -22,10 +19,13 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.CopyRequest;
-import io.sealift.protocol.CopyTargetRequest;
-import io.sealift.protocol.TaskHead;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.TransferApi.UploadedDisk;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;

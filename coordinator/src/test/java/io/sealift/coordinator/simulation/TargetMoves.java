@@ -1,9 +1,9 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.JobEventMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

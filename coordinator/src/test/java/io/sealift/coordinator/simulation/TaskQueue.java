@@ -1,6 +1,6 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

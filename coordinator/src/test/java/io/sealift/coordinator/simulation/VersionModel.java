@@ -1,6 +1,5 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
@@ -17,11 +16,12 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.FoundSnapshot;
-import io.sealift.protocol.MessageFormatException;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,10 +2,10 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,6 @@ package io.sealift.coordinator.simulation;
 
 import static io.sealift.coordinator.TestCommands.submitImport;
 
-import io.sealift.api.ImportRequest;
-import io.sealift.api.JobState;
-import io.sealift.api.VersionApi.RuleChange;
-import io.sealift.api.VersionApi.RuleTarget;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
@@ -22,9 +18,13 @@ import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.protocol.api.VersionApi.RuleTarget;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.sealift.coordinator.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.sealift.api.BandwidthCalendar;
-import io.sealift.api.WeeklyHours;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.WeeklyHours;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.IntStream;

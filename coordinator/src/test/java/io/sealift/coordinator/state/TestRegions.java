@@ -1,10 +1,10 @@
 package io.sealift.coordinator.state;
 
-import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.api.RegionChange;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

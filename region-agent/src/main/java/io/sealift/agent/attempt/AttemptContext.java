@@ -9,13 +9,13 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.ReportMessage.AttemptFailed;
-import io.sealift.protocol.ReportMessage.AttemptReport;
-import io.sealift.protocol.ReportMessage.RunningAttempt;
-import io.sealift.protocol.TargetDirective;
-import io.sealift.protocol.TaskHead;
-import io.sealift.ticket.TicketVerifier;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.ReportMessage.AttemptFailed;
+import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.protocol.message.ReportMessage.RunningAttempt;
+import io.sealift.protocol.message.TargetDirective;
+import io.sealift.protocol.message.TaskHead;
+import io.sealift.security.ticket.TicketVerifier;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -1,6 +1,6 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.disk.CheckedBlock;
+import io.sealift.blocks.disk.CheckedBlock;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

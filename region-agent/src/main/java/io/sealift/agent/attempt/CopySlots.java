@@ -3,7 +3,7 @@ package io.sealift.agent.attempt;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

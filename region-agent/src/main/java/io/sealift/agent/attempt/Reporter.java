@@ -1,7 +1,7 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.ReportMessage;
+import io.sealift.protocol.message.ReportMessage;
 
 /** Reports to the engine. Safe for use by many threads. */
 public interface Reporter {

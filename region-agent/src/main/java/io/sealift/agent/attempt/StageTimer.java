@@ -1,7 +1,7 @@
 package io.sealift.agent.attempt;
 
 import io.micrometer.core.instrument.Counter;
-import io.sealift.protocol.StageTimes;
+import io.sealift.protocol.message.StageTimes;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

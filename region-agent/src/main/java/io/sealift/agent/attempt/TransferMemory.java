@@ -1,6 +1,6 @@
 package io.sealift.agent.attempt;
 
-import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.message.AgentMessage;
 
 /**
  * Divides an agent's heap among its transfers. Each kind of work has its own share, so that none

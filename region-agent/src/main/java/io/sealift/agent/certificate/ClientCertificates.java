@@ -1,9 +1,9 @@
 package io.sealift.agent.certificate;
 
-import io.sealift.authority.CertificateAuthority;
 import io.sealift.model.AgentId;
-import io.sealift.tls.CertificateTrust;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.security.authority.CertificateAuthority;
+import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.TlsCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;

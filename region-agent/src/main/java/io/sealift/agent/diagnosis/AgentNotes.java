@@ -1,12 +1,12 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.backup.JsonFile;
-import io.sealift.doctor.NetworkChecks;
-import io.sealift.file.BootId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.AwayPeriod;
-import io.sealift.protocol.AwayPeriod.Cause;
-import io.sealift.protocol.Quotation;
+import io.sealift.operations.backup.JsonFile;
+import io.sealift.operations.doctor.NetworkChecks;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.AwayPeriod.Cause;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.runtime.file.BootId;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.nio.file.Path;

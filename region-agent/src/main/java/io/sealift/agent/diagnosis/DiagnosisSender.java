@@ -1,15 +1,15 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.doctor.Checklist;
-import io.sealift.doctor.Redaction;
-import io.sealift.kafka.SiteBudget;
 import io.sealift.model.AgentName;
-import io.sealift.protocol.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.AwayPeriod;
-import io.sealift.protocol.CheckResult;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.StrictJson;
-import io.sealift.view.ViewMessage;
+import io.sealift.net.kafka.SiteBudget;
+import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.Redaction;
+import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.view.ViewMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.doctor.RecentLog;
-import io.sealift.doctor.Redaction;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.StrictJson;
+import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.Redaction;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

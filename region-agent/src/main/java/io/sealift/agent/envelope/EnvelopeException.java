@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.NewerReleaseException;
 
 /**
  * Sealed bytes that are malformed or were altered, or that need a newer release. Another copy of

@@ -1,18 +1,18 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.disk.Blocks;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.SortedLists;
-import io.sealift.protocol.CatalogText;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.WrappedKey;
-import io.sealift.signature.Hashes;
+import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.WrappedKey;
+import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

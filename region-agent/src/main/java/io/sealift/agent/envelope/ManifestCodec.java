@@ -1,18 +1,18 @@
 package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.file.DataFormat;
 import io.sealift.model.Hex;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.JsonProblem;
-import io.sealift.protocol.PeerJson;
-import io.sealift.protocol.SegmentReceipt;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.WrappedKey;
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.WrappedKey;
+import io.sealift.runtime.file.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

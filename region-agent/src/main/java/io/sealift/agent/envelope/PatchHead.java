@@ -1,12 +1,12 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.BlockHash;
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.Disk;
-import io.sealift.http.ByteRange;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.patch.Unit;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.patch.Unit;
+import io.sealift.net.http.ByteRange;
+import io.sealift.security.cipher.BlockHash;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

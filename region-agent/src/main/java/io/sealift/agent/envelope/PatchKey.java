@@ -1,10 +1,10 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.AeadCipher;
-import io.sealift.cipher.AeadEngine;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.patch.Unit;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.patch.Unit;
+import io.sealift.security.cipher.AeadCipher;
+import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.AeadCipher;
-import io.sealift.cipher.AeadEngine;
+import io.sealift.security.cipher.AeadCipher;
+import io.sealift.security.cipher.AeadEngine;
 import java.util.Arrays;
 
 /**

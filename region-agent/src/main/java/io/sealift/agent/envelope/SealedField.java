@@ -2,9 +2,9 @@ package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.CatalogText;
+import io.sealift.protocol.message.CatalogText;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;

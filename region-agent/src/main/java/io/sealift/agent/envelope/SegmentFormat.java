@@ -1,8 +1,8 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.BlockHash;
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.model.SealId;
+import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

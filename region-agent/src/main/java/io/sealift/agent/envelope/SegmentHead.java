@@ -1,13 +1,13 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.BlockHash;
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.http.ByteRange;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.SegmentReceipt;
-import io.sealift.signature.Hashes;
+import io.sealift.net.http.ByteRange;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.security.cipher.BlockHash;
+import io.sealift.security.signature.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

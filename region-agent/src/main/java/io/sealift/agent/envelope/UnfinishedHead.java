@@ -1,6 +1,6 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.cipher.AeadEngine;
+import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

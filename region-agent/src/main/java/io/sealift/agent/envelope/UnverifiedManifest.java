@@ -4,7 +4,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

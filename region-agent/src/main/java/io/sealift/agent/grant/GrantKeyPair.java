@@ -1,7 +1,7 @@
 package io.sealift.agent.grant;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.cipher.PublicKeyCipher;
+import io.sealift.security.cipher.PublicKeyCipher;
 import java.util.Optional;
 import org.bouncycastle.crypto.AsymmetricCipherKeyPair;
 import org.bouncycastle.crypto.InvalidCipherTextException;

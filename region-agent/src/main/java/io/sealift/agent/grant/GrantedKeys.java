@@ -6,7 +6,7 @@ import io.sealift.agent.transfer.SourceAgents;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.message.SourceSnapshot;
 
 /**
  * Gets the data keys of source snapshots from any live agent of their region. The caller must close

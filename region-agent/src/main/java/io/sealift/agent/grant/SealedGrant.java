@@ -1,8 +1,8 @@
 package io.sealift.agent.grant;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.cipher.PublicKeyCipher;
 import io.sealift.model.SealId;
+import io.sealift.security.cipher.PublicKeyCipher;
 import org.bouncycastle.crypto.InvalidCipherTextException;
 import org.bouncycastle.crypto.hpke.HPKE;
 import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;

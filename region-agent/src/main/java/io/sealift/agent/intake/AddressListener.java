@@ -1,15 +1,15 @@
 package io.sealift.agent.intake;
 
-import io.sealift.kafka.RecordAge;
-import io.sealift.kafka.RecordHandler;
 import io.sealift.model.AgentName;
 import io.sealift.model.IdFormat;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.AgentRegistry;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.DirectiveMessage.AgentAddress;
+import io.sealift.net.kafka.RecordAge;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package io.sealift.agent.intake;
 
-import io.sealift.authority.RoleCertificate;
-import io.sealift.file.Directories;
 import io.sealift.model.AgentName;
-import io.sealift.protocol.AgentMessage;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.schedule.Schedule;
-import io.sealift.tls.Expiry;
-import io.sealift.tls.ExpiryLog;
-import io.sealift.tls.OwnCertificate;
-import io.sealift.tls.Pem;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.Schedule;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.ExpiryLog;
+import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

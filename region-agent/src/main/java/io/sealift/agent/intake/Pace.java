@@ -1,6 +1,6 @@
 package io.sealift.agent.intake;
 
-import io.sealift.protocol.AgentMessage;
+import io.sealift.protocol.message.AgentMessage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

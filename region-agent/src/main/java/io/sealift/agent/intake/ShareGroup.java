@@ -1,11 +1,11 @@
 package io.sealift.agent.intake;
 
-import io.sealift.kafka.AdminAnswers;
-import io.sealift.kafka.KafkaSettings;
-import io.sealift.kafka.KafkaWait;
-import io.sealift.kafka.ShareGroupLimits;
-import io.sealift.kafka.Topics;
 import io.sealift.model.RegionId;
+import io.sealift.net.kafka.AdminAnswers;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaWait;
+import io.sealift.net.kafka.ShareGroupLimits;
+import io.sealift.net.kafka.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.sealift.agent.intake;
 
-import io.sealift.kafka.ClientClock;
-import io.sealift.kafka.KafkaHealth;
-import io.sealift.kafka.KafkaSettings;
+import io.sealift.net.kafka.ClientClock;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

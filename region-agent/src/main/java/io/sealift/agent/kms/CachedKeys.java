@@ -4,7 +4,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 import java.time.InstantSource;
 
 /**

@@ -1,7 +1,7 @@
 package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 
 /** A new data key, both plain and wrapped. Closing wipes the plain key. */
 public record DataKeyPair(DataKey dataKey, WrappedKey wrapped) implements AutoCloseable {

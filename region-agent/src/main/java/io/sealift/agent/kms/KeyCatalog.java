@@ -1,8 +1,8 @@
 package io.sealift.agent.kms;
 
 import io.sealift.model.KeyId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.sealift.agent.kms;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 
 /**
  * Wraps and unwraps data keys with the keys of one region, which never leave the key service.

@@ -1,6 +1,6 @@
 package io.sealift.agent.kms;
 
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sealift.agent.patch;
 
+import io.sealift.blocks.patch.OlderPages;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.patch.OlderPages;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,8 +1,8 @@
 package io.sealift.agent.patch;
 
 import io.sealift.agent.envelope.PatchHead;
+import io.sealift.blocks.patch.Unit;
 import io.sealift.model.FailureException;
-import io.sealift.patch.Unit;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;

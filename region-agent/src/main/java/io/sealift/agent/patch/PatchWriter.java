@@ -3,7 +3,7 @@ package io.sealift.agent.patch;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.store.SpareFiles;
-import io.sealift.patch.Unit;
+import io.sealift.blocks.patch.Unit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

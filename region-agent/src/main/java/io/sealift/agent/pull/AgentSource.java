@@ -1,10 +1,10 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.delta.LinkSpeed;
-import io.sealift.delta.SegmentSource;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.CheckedBlock;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.blocks.transfer.SegmentSource;
 import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.sealift.agent.attempt.LinkConnections;
 import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.delta.LinkSpeed;
+import io.sealift.blocks.transfer.LinkSpeed;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.LinkConnections;
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import java.util.BitSet;
 
 /**

@@ -2,12 +2,12 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.PatchHead;
-import io.sealift.delta.SegmentReceiver;
-import io.sealift.disk.Blocks;
-import io.sealift.http.ByteRange;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.patch.Unit;
+import io.sealift.net.http.ByteRange;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;

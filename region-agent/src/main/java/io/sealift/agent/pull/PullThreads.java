@@ -5,7 +5,7 @@ import io.sealift.agent.attempt.LinkConnections;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.telemetry.TraceScope;
+import io.sealift.runtime.telemetry.TraceScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

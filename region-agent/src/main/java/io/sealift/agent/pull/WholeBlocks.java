@@ -1,8 +1,8 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.delta.SegmentReceiver;
-import io.sealift.disk.Blocks;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
 

@@ -2,7 +2,7 @@ package io.sealift.agent.rate;
 
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;

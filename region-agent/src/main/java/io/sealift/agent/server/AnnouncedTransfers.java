@@ -1,13 +1,13 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.connection.FairPlaces;
 import io.sealift.model.AccountId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.SegmentTransfer;
-import io.sealift.protocol.Transfer;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.net.server.FairPlaces;
+import io.sealift.protocol.message.SegmentTransfer;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;

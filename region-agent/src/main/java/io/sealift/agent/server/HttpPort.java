@@ -1,9 +1,9 @@
 package io.sealift.agent.server;
 
-import io.sealift.connection.ConnectionGuard;
-import io.sealift.connection.OwnSockets;
-import io.sealift.connection.WatchedTransport;
-import io.sealift.release.ReleaseHeader;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.OwnSockets;
+import io.sealift.net.server.WatchedTransport;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

@@ -10,8 +10,8 @@ import io.sealift.agent.transfer.TicketGate;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.KeyTrial;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.protocol.message.KeyTrial;
+import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 

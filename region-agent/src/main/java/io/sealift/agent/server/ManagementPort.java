@@ -1,10 +1,10 @@
 package io.sealift.agent.server;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.telemetry.CertificateGauges;
-import io.sealift.tls.CertificateFiles;
-import io.sealift.tls.CertificateMonitor;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.runtime.telemetry.CertificateGauges;
+import io.sealift.security.tls.CertificateFiles;
+import io.sealift.security.tls.CertificateMonitor;
+import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.sealift.agent.server;
 
-import io.sealift.telemetry.Telemetry;
-import io.sealift.tls.TlsCertificate;
+import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;

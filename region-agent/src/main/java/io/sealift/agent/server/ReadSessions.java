@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.delta.ReadRequest;
+import io.sealift.blocks.transfer.ReadRequest;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;

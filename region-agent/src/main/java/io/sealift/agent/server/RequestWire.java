@@ -1,10 +1,10 @@
 package io.sealift.agent.server;
 
-import io.sealift.delta.SealedChannel;
+import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.schedule.Interrupts;
+import io.sealift.runtime.schedule.Interrupts;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

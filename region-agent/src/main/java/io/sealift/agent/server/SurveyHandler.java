@@ -7,9 +7,9 @@ import io.sealift.agent.transfer.PatchPendingException;
 import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.agent.transfer.TicketGate;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.protocol.StrictJson;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 
 /**

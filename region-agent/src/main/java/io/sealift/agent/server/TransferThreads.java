@@ -1,6 +1,6 @@
 package io.sealift.agent.server;
 
-import io.sealift.connection.FairPlaces;
+import io.sealift.net.server.FairPlaces;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.delta.SealedChannel;
-import io.sealift.disk.SegmentWriter;
+import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.patch.UnitBuffers;
+import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.patch.UnitBuffers;
-import io.sealift.patch.UnitPool;
 
 /**
  * Tells the user and the coordinator how much of a segment is written, and tells the user to wait

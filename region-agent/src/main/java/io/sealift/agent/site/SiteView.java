@@ -1,17 +1,17 @@
 package io.sealift.agent.site;
 
 import io.sealift.agent.site.IndexedPage.Entry;
-import io.sealift.api.KeyJson;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SignedRevocations;
-import io.sealift.view.HostApi.ImageChoice;
-import io.sealift.view.HostKey;
-import io.sealift.view.SignedImage;
-import io.sealift.view.ViewMessage.ViewHead;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.SignedRevocations;
+import io.sealift.protocol.view.HostApi.ImageChoice;
+import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

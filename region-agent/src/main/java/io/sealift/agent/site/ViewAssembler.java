@@ -1,9 +1,9 @@
 package io.sealift.agent.site;
 
-import io.sealift.release.NewerReleaseException;
-import io.sealift.view.ViewMessage;
-import io.sealift.view.ViewMessage.ViewHead;
-import io.sealift.view.ViewMessage.ViewPage;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.ViewMessage.ViewHead;
+import io.sealift.protocol.view.ViewMessage.ViewPage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.sealift.agent.site;
 
-import io.sealift.kafka.RecordHandler;
-import io.sealift.protocol.JsonMessageCodec;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.view.ViewMessage;
+import io.sealift.net.kafka.RecordHandler;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.view.ViewMessage;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -3,9 +3,9 @@ package io.sealift.agent.site;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.SignedRevocations;
-import io.sealift.view.SignedImage;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SignedRevocations;
+import io.sealift.protocol.view.SignedImage;
 import java.util.List;
 
 /**

@@ -3,7 +3,7 @@ package io.sealift.agent.snapshot;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.envelope.Manifest;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotId;
 import java.time.Duration;
 import java.util.Optional;

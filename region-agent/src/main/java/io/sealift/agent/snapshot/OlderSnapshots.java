@@ -3,10 +3,10 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.blocks.patch.OlderVersion;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.patch.OlderVersion;
 import java.util.Optional;
 
 /** Opens snapshots of this region as older versions. Safe for use by many threads. */

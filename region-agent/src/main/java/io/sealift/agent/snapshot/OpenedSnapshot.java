@@ -8,9 +8,9 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
-import io.sealift.digest.DiskDigest;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.FailureCode;
+import io.sealift.model.digest.DiskDigest;
 
 /**
  * A snapshot with its data key, and the manifest that was verified with this key. Closing wipes the

@@ -9,10 +9,10 @@ import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentReceipt;
+import io.sealift.protocol.message.SegmentReceipt;
 import java.nio.ByteBuffer;
 
 /**

@@ -9,7 +9,7 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.PreparedSnapshot;
+import io.sealift.protocol.message.PreparedSnapshot;
 
 /** The snapshots that are being written to one region's store. Safe for use by many threads. */
 public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {

@@ -1,7 +1,7 @@
 package io.sealift.agent.store;
 
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.util.Set;
 
 /** Tells a sweep which files belong to a committed snapshot. */

@@ -1,11 +1,11 @@
 package io.sealift.agent.store;
 
-import io.sealift.http.ByteRange;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.WriteRefusal;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.net.http.ByteRange;
+import io.sealift.protocol.message.SegmentFileName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.sealift.agent.store;
 
-import io.sealift.file.Directories;
-import io.sealift.file.DiskReserve;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

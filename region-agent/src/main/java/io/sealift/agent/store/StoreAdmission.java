@@ -2,8 +2,8 @@ package io.sealift.agent.store;
 
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.DirectiveMessage.StoreAccepted;
-import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.message.DirectiveMessage.StoreAccepted;
+import io.sealift.protocol.message.StoreIdentity;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.WriteRefusal;
-import io.sealift.schedule.Retries;
+import io.sealift.runtime.schedule.Retries;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.sealift.agent.store;
 
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;

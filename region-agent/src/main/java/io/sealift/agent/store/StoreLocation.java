@@ -1,7 +1,7 @@
 package io.sealift.agent.store;
 
 import io.sealift.model.AgentId;
-import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.message.StoreIdentity;
 import java.util.List;
 import java.util.Optional;
 

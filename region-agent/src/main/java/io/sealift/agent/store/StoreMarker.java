@@ -1,16 +1,16 @@
 package io.sealift.agent.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.file.DataFormat;
 import io.sealift.model.ClusterId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
-import io.sealift.protocol.PeerJson;
-import io.sealift.protocol.StoreIdentity;
-import io.sealift.protocol.StrictJson;
-import io.sealift.protocol.UnknownFields;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UnknownFields;
+import io.sealift.runtime.file.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

@@ -5,8 +5,8 @@ import io.sealift.agent.kms.KeyCatalog;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.ReportMessage.KeyChanged;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.ReportMessage.KeyChanged;
+import io.sealift.protocol.message.TaskMessage;
 
 /** Creates or changes a key of the region. */
 public record ChangeKey(KeyCatalog catalog) implements Task<TaskMessage.ChangeKey> {

@@ -4,8 +4,8 @@ import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.ReportMessage.SnapshotsDeleted;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.ReportMessage.SnapshotsDeleted;
+import io.sealift.protocol.message.TaskMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

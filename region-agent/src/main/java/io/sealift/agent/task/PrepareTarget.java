@@ -12,10 +12,10 @@ import io.sealift.model.FailureException;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
-import io.sealift.protocol.PreparedSnapshot;
-import io.sealift.protocol.ReportMessage.TargetPrepared;
-import io.sealift.protocol.SnapshotPlan;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.ReportMessage.TargetPrepared;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
 

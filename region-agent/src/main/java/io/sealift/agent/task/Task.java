@@ -3,8 +3,8 @@ package io.sealift.agent.task;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.ReportMessage.AttemptReport;
-import io.sealift.protocol.TaskMessage;
+import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.protocol.message.TaskMessage;
 
 /**
  * The work for one kind of task. Each attempt has its own instance.

@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
+import io.sealift.blocks.patch.Survey;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.patch.Survey;
 
 /** The source has no patch for the segment yet, but will make one. The refusal is authentic. */
 public final class PatchPendingException extends FailureException {

@@ -1,9 +1,9 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.http.BlockConnection;
-import io.sealift.http.ByteRange;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.net.http.ByteRange;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.http.BlockConnection;
-import io.sealift.http.ByteRange;
-import io.sealift.http.ResponseHead;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.release.NewerReleaseException;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.net.http.ByteRange;
+import io.sealift.net.http.ResponseHead;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 

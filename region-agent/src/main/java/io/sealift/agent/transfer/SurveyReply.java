@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.patch.Survey;
-import io.sealift.protocol.MessageFormatException;
-import io.sealift.signature.Hashes;
+import io.sealift.blocks.patch.Survey;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;

@@ -1,17 +1,17 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.connection.ConnectionGuard;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.PeerJson;
-import io.sealift.release.NewerReleaseException;
-import io.sealift.signature.Hashes;
-import io.sealift.ticket.TicketRefusedException;
-import io.sealift.ticket.TicketVerifier;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TicketRefusedException;
+import io.sealift.security.ticket.TicketVerifier;
+import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.List;

@@ -2,18 +2,18 @@ package io.sealift.agent.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.doctor.RecentLog;
-import io.sealift.doctor.Redaction;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.AgentMessage.SiteDiagnosed;
-import io.sealift.protocol.AwayPeriod;
-import io.sealift.protocol.AwayPeriod.Cause;
-import io.sealift.protocol.CheckResult;
-import io.sealift.protocol.Quotation;
-import io.sealift.protocol.StrictJson;
-import io.sealift.view.ViewMessage;
+import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.Redaction;
+import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.AwayPeriod.Cause;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.view.ViewMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

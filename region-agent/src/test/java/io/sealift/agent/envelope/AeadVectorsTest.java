@@ -3,8 +3,8 @@ package io.sealift.agent.envelope;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cipher.AeadCipher;
-import io.sealift.cipher.AeadEngine;
+import io.sealift.security.cipher.AeadCipher;
+import io.sealift.security.cipher.AeadEngine;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;

@@ -2,13 +2,13 @@ package io.sealift.agent.envelope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cipher.BlockHash;
-import io.sealift.disk.BlockHashes;
-import io.sealift.disk.Blocks;
-import io.sealift.disk.DiskHashes;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sealift.disk.Frames;
+import io.sealift.blocks.disk.Frames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

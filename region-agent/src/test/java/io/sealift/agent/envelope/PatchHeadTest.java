@@ -3,9 +3,9 @@ package io.sealift.agent.envelope;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.cipher.BlockHash;
-import io.sealift.http.ByteRange;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.net.http.ByteRange;
+import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

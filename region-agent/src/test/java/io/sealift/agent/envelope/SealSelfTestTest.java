@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.cipher.AeadEngine;
+import io.sealift.security.cipher.AeadEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

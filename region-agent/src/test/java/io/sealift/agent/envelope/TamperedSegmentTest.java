@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
-import io.sealift.cipher.AeadEngine;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

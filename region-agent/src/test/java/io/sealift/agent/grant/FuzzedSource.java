@@ -6,8 +6,8 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SealId;
-import io.sealift.protocol.ForeignText;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.StrictJson;
 import java.util.Optional;
 
 /** The answers of a source's control port, for the fuzzer. */

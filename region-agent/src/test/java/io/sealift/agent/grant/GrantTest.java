@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.SealId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.util.HexFormat;
 import org.bouncycastle.crypto.AsymmetricCipherKeyPair;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.testing.LoneKms;
-import io.sealift.audit.AuditTrail;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RandomIdSource;
-import io.sealift.protocol.TaskMessage.KeyAction;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.operations.audit.AuditTrail;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.protocol.message.WrappedKey;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -5,9 +5,9 @@ import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.TaskMessage;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.WrappedKey;
 import java.util.List;
 
 /** Another key service whose first calls fail. Confined to one thread. */

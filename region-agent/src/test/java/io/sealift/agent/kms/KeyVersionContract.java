@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.TaskMessage;
-import io.sealift.protocol.TaskMessage.KeyAction;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.protocol.message.WrappedKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

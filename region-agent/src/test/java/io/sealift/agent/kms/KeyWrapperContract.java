@@ -11,7 +11,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.WrappedKey;
+import io.sealift.protocol.message.WrappedKey;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;

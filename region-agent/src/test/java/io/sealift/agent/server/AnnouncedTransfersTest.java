@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.server.AnnouncedTransfers.Announced;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
-import io.sealift.telemetry.Traces;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.telemetry.Traces;
+import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;

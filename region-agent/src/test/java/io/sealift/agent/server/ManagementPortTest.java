@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.telemetry.Telemetry;
+import io.sealift.runtime.telemetry.Telemetry;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,15 +2,15 @@ package io.sealift.agent.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.delta.ReadRequest;
-import io.sealift.digest.DiskDigest;
+import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.Transfer;
-import io.sealift.telemetry.Traces;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.telemetry.Traces;
+import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;

@@ -2,15 +2,15 @@ package io.sealift.agent.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.digest.DiskDigest;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.ticket.CoordinatorTime;
-import io.sealift.view.HostApi;
-import io.sealift.view.HostKey;
-import io.sealift.view.HostProof;
-import io.sealift.view.SignedImage;
-import io.sealift.view.ViewMessage;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.view.HostApi;
+import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostProof;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.security.ticket.CoordinatorTime;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;

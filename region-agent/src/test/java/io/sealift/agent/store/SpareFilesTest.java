@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.store.file.FileStore;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

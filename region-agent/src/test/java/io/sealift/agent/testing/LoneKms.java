@@ -8,7 +8,7 @@ import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;

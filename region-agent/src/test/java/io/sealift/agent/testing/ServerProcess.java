@@ -2,8 +2,8 @@ package io.sealift.agent.testing;
 
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.protocol.Endpoint;
+import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,8 +2,8 @@ package io.sealift.agent.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.http.ByteRange;
 import io.sealift.model.StopSignal;
+import io.sealift.net.http.ByteRange;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.sealift.agent.transfer;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.telemetry.MetricNames;
+import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 
 /** Checks how many bytes an agent has sent to others. */

@@ -1,12 +1,5 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccessScopeJson;
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.AccessKeyJson;
-import io.sealift.api.AccountApi.DisableRequest;
-import io.sealift.api.AccountApi.DisabledAccessKey;
-import io.sealift.api.AccountApi.ImportedVersion;
-import io.sealift.api.Remedy;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -14,6 +7,13 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyJson;
+import io.sealift.protocol.api.AccountApi.DisableRequest;
+import io.sealift.protocol.api.AccountApi.DisabledAccessKey;
+import io.sealift.protocol.api.AccountApi.ImportedVersion;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

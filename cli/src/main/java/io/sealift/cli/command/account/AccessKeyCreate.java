@@ -1,14 +1,14 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.AccessKeyRequest;
-import io.sealift.api.KeyPermission;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
+import io.sealift.protocol.api.KeyPermission;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

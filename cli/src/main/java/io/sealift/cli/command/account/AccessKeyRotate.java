@@ -1,16 +1,16 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccessScopeJson;
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.AccessKeyJson;
-import io.sealift.api.AccountApi.AccessKeyRequest;
-import io.sealift.api.AccountApi.DisableRequest;
-import io.sealift.api.AccountApi.NewAccessKey;
-import io.sealift.api.KeyPermission;
-import io.sealift.api.Open;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyJson;
+import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
+import io.sealift.protocol.api.AccountApi.DisableRequest;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.Open;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

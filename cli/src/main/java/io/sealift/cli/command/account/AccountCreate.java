@@ -1,11 +1,11 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.NewAccessKey;
-import io.sealift.api.AccountApi.NewAccount;
-import io.sealift.api.AccountRole;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.AccountApi.NewAccount;
+import io.sealift.protocol.api.AccountRole;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

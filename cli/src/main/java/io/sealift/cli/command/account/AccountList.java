@@ -1,14 +1,14 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.AccessKeyJson;
-import io.sealift.api.AccountApi.AccountJson;
-import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.AccessKeyJson;
+import io.sealift.protocol.api.AccountApi.AccountJson;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

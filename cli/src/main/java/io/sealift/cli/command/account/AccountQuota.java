@@ -1,8 +1,5 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.QuotaRequest;
-import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
@@ -10,6 +7,9 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.QuotaRequest;
+import io.sealift.protocol.api.AccountApi.StorageUsage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi.NewAccessKey;
-import io.sealift.authority.LoginString;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.Notes;
-import io.sealift.signature.AccessKey;
-import io.sealift.tls.Pem;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.security.authority.LoginString;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

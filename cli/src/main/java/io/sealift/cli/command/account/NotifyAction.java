@@ -1,11 +1,11 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.Empty;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Empty;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,16 +1,16 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi.KafkaCredentials;
-import io.sealift.api.AccountApi.NewAccessKey;
-import io.sealift.api.Remedy;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
-import io.sealift.kafka.Topics;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.api.AccountApi.KafkaCredentials;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

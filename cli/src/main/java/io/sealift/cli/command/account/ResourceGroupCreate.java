@@ -1,10 +1,10 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.NewResourceGroup;
-import io.sealift.api.AccountApi.ResourceGroupCreated;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.NewResourceGroup;
+import io.sealift.protocol.api.AccountApi.ResourceGroupCreated;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

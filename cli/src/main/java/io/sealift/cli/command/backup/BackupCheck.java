@@ -1,11 +1,5 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.BackupFileJson;
-import io.sealift.api.BackupApi.BackupState;
-import io.sealift.api.BackupApi.MachineBackupJson;
-import io.sealift.api.Remedy;
-import io.sealift.backup.RecoveryKey;
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
@@ -16,6 +10,12 @@ import io.sealift.client.StoredBackups;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupFileJson;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;

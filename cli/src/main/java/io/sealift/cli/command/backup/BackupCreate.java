@@ -1,12 +1,12 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.BackupState;
-import io.sealift.api.BackupApi.MachineBackupJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 

@@ -1,15 +1,15 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.Remedy;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.RecoveryKeys;
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ApiClient;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.MachineBackupJson;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.report.Amounts;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.api.BackupApi;
-import io.sealift.api.BackupApi.MachineBackupJson;
 import io.sealift.client.ApiClient;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Predicate;

@@ -1,15 +1,15 @@
 package io.sealift.cli.command.catalog;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.JobApi.JobsJson;
-import io.sealift.api.JobJson;
-import io.sealift.api.ListFilter;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.JobsJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.ListFilter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.sealift.cli.command.catalog;
 
-import io.sealift.api.KeyJson;
-import io.sealift.api.SnapshotJson;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -11,6 +8,9 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.Sites;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImportRequest;
 import io.sealift.cli.command.TerminalCommand;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImportRequest;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.LongFunction;

@@ -6,7 +6,7 @@ import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.file.Directories;
+import io.sealift.runtime.file.Directories;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;

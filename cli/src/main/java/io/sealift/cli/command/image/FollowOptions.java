@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageName;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.argument.TrustOption;
@@ -9,9 +8,10 @@ import io.sealift.client.follow.FollowEntry;
 import io.sealift.client.follow.HostPrograms;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustFile;
-import io.sealift.file.Directories;
 import io.sealift.model.RegionId;
-import io.sealift.privilege.RootPaths;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

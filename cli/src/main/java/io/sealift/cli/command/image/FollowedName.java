@@ -1,11 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageName;
-import io.sealift.api.NameJson;
-import io.sealift.api.RegionApi;
-import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionCopy;
-import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.version.NameLookup;
 import io.sealift.client.ApiClient;
@@ -16,8 +10,14 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.site.SiteCatalog;
 import io.sealift.client.site.Sites;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

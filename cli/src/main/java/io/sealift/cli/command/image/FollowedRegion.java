@@ -1,9 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageName;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.SignatureJson;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ImageNames;
@@ -20,8 +16,12 @@ import io.sealift.client.site.SiteCatalog;
 import io.sealift.client.site.Sites;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.PartialDisk;
-import io.sealift.file.CompanionFile;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.SignatureJson;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.file.CompanionFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

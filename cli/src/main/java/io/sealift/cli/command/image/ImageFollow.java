@@ -1,8 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.FollowApi;
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.api.Remedy;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -22,8 +19,11 @@ import io.sealift.client.follow.SeenDecisions;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.Sites;
-import io.sealift.file.Directories;
-import io.sealift.privilege.RootPaths;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

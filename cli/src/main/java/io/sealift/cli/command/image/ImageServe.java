@@ -1,8 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageName;
-import io.sealift.api.VersionApi.ImageFound;
+import io.sealift.blocks.transfer.NativeCode;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
@@ -21,11 +19,13 @@ import io.sealift.client.serve.NbdDisks;
 import io.sealift.client.site.Site;
 import io.sealift.client.site.Sites;
 import io.sealift.client.trust.DigestCheck;
-import io.sealift.delta.NativeCode;
 import io.sealift.model.ReadableTime;
-import io.sealift.release.ProgramRelease;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

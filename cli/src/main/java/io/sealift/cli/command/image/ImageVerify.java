@@ -1,10 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.OperationJson;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
@@ -13,6 +8,11 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.OwnRegion;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

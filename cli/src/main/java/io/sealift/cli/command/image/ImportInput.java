@@ -1,7 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportedFrom;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.download.Checksum;
 import io.sealift.client.download.Download;
@@ -12,7 +10,9 @@ import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.PipedDisk;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.digest.ImageDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportedFrom;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.JobApi;
-import io.sealift.api.JobJson;
-import io.sealift.api.Remedy;
-import io.sealift.api.TargetStateName;
-import io.sealift.api.TransferApi;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.cli.terminal.Waits;
@@ -16,6 +11,11 @@ import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.RegionFullException;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.client.transfer.TransferProgress;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.TargetStateName;
+import io.sealift.protocol.api.TransferApi;
 import java.io.IOException;
 
 /** Runs the job of an import to its end. */

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.ImportAnswer.Outcome;
-import io.sealift.api.ImportAnswer.UnfinishedImport;
-import io.sealift.api.ImportRequest;
 import io.sealift.cli.terminal.ProgramName;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportAnswer.Outcome;
+import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
+import io.sealift.protocol.api.ImportRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

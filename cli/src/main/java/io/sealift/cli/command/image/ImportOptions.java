@@ -1,8 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportRequestBuilder;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
@@ -12,7 +9,10 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportRequestBuilder;
+import io.sealift.protocol.message.Transfer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageJson;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.ImageJson;
 import java.net.URI;
 import java.util.Optional;
 

@@ -1,16 +1,16 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.Build;
-import io.sealift.api.ImportAnswer;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.Reason;
-import io.sealift.api.TransferApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.trust.SigningKey;
-import io.sealift.publisher.ImageStatement;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.security.publisher.ImageStatement;
 import java.io.IOException;
 import java.util.Optional;
 

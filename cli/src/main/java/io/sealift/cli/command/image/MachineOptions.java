@@ -1,11 +1,11 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.BootFindings;
-import io.sealift.api.Build;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.ImportRequestBuilder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
+import io.sealift.protocol.api.BootFindings;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.ImportRequestBuilder;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

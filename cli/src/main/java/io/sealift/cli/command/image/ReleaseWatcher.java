@@ -1,10 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.NameJson;
-import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionCopy;
-import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.NameLookup;
 import io.sealift.cli.terminal.ProgramName;
@@ -13,8 +8,13 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.HostName;
 import io.sealift.client.follow.FollowCache;
@@ -17,8 +15,10 @@ import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
 import io.sealift.client.trust.UntrustedImageException;
-import io.sealift.protocol.ForeignText;
-import io.sealift.release.ProgramRelease;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.ForeignText;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

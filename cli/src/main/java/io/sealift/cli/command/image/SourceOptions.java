@@ -9,7 +9,7 @@ import io.sealift.client.download.WebClient;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
-import io.sealift.privilege.OpenedFile;
+import io.sealift.runtime.privilege.OpenedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

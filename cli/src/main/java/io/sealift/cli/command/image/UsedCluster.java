@@ -1,9 +1,9 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.api.AccountApi;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountApi;
 import java.io.IOException;
 import java.net.URI;
 import java.util.function.Consumer;

@@ -1,11 +1,5 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.JobApi;
-import io.sealift.api.JobApi.JobControl;
-import io.sealift.api.JobJson;
-import io.sealift.api.JobState;
-import io.sealift.api.TargetJson;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
@@ -13,6 +7,12 @@ import io.sealift.cli.terminal.Wording;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.JobControl;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.TargetJson;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

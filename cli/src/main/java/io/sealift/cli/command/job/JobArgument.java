@@ -1,9 +1,9 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.api.JobJson;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.JobJson;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Parameters;

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.api.JobJson;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.terminal.Details;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.JobJson;
 import java.io.IOException;
 import java.time.Instant;
 import picocli.CommandLine.Command;

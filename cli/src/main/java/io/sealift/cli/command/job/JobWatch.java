@@ -1,9 +1,9 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.api.JobJson;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.JobJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.api.JobApi;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.JobApi;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

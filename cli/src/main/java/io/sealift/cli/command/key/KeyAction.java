@@ -1,16 +1,16 @@
 package io.sealift.cli.command.key;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.KeyApi;
-import io.sealift.api.KeyApi.KeyDeletion;
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.OperationJson;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.KeyApi.KeyDeletion;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
 import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;

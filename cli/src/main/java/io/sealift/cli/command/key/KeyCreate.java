@@ -1,17 +1,17 @@
 package io.sealift.cli.command.key;
 
-import io.sealift.api.KeyApi;
-import io.sealift.api.KeyApi.NewKey;
-import io.sealift.api.KeyJson;
-import io.sealift.api.ListFilter;
-import io.sealift.api.OperationAccepted;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.KeyId;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.KeyApi.NewKey;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.message.KeyState;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

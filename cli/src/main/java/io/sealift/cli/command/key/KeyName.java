@@ -1,11 +1,11 @@
 package io.sealift.cli.command.key;
 
-import io.sealift.api.KeyApi;
-import io.sealift.api.KeyJson;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.KeyApi;
+import io.sealift.protocol.api.KeyJson;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

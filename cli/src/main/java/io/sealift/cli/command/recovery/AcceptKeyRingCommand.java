@@ -1,13 +1,13 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.RecoveryApi;
-import io.sealift.api.RecoveryApi.AcceptKeyRing;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.api.RecoveryApi.AcceptKeyRing;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,14 +1,14 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.OperationJson;
-import io.sealift.api.RecoveryApi;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.Operations;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.RecoveryApi;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

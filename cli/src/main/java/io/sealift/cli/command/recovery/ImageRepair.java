@@ -1,11 +1,5 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageApi.RepairAccepted;
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobJson;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.terminal.Wording;
@@ -14,6 +8,12 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.RepairAccepted;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

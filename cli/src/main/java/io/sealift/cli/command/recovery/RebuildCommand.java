@@ -1,11 +1,5 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.api.Open;
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.OperationJson;
-import io.sealift.api.OperationState;
-import io.sealift.api.RecoveryApi;
-import io.sealift.api.RecoveryApi.Rebuild;
 import io.sealift.cli.argument.PathSteps;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
@@ -16,6 +10,12 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.api.RecoveryApi.Rebuild;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

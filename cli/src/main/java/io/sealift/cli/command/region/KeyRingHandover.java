@@ -1,14 +1,14 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.BackupApi.BackupFileJson;
-import io.sealift.api.SiteApi;
-import io.sealift.backup.RecoveryKey;
-import io.sealift.backup.SealedBackup;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.BackupApi.BackupFileJson;
+import io.sealift.protocol.api.SiteApi;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.LinkJson;
-import io.sealift.api.Open;
 import io.sealift.cli.terminal.Printout;
 import io.sealift.client.report.Amounts;
+import io.sealift.protocol.api.LinkJson;
+import io.sealift.protocol.api.Open;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,9 +1,5 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.DiagnosisApi;
-import io.sealift.api.DiagnosisApi.AbsenceJson;
-import io.sealift.api.DiagnosisApi.AgentLogJson;
-import io.sealift.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.CheckLines;
@@ -12,8 +8,12 @@ import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.protocol.api.DiagnosisApi;
+import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
+import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
+import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

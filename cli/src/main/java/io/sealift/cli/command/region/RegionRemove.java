@@ -1,14 +1,14 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.RegionApi;
-import io.sealift.api.RegionApi.RegionRemovalJson;
-import io.sealift.api.RegionApi.RemovalQuery;
-import io.sealift.api.RegionApi.RemovedRegion;
 import io.sealift.cli.argument.RegionOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.RegionRemovalJson;
+import io.sealift.protocol.api.RegionApi.RemovalQuery;
+import io.sealift.protocol.api.RegionApi.RemovedRegion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

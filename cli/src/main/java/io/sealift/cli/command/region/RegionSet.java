@@ -1,13 +1,5 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.BandwidthCalendar;
-import io.sealift.api.BandwidthCalendar.RateWindow;
-import io.sealift.api.RegionApi;
-import io.sealift.api.RegionApi.RegionsChange;
-import io.sealift.api.RegionChange;
-import io.sealift.api.RegionJson;
-import io.sealift.api.ScrubJson;
-import io.sealift.api.WeeklyHours;
 import io.sealift.cli.argument.ByteCount;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.argument.TimeArgument;
@@ -17,6 +9,14 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.BandwidthCalendar.RateWindow;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.RegionsChange;
+import io.sealift.protocol.api.RegionChange;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.ScrubJson;
+import io.sealift.protocol.api.WeeklyHours;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

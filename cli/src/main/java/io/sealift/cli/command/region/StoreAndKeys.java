@@ -1,11 +1,11 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.Open;
-import io.sealift.api.RegionJson;
 import io.sealift.cli.terminal.Wording;
 import io.sealift.client.report.Amounts;
-import io.sealift.protocol.StoreStatus;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.message.StoreStatus;
 import java.util.Optional;
 
 /** Words for the store and the key protection of a region, as the REST API shows it. */

@@ -1,11 +1,5 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageApi.ImageDeletion;
-import io.sealift.api.ImageName;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.VersionDeletion;
-import io.sealift.api.VersionApi.VersionsDeleted;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
@@ -13,6 +7,12 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.Counted;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.ImageDeletion;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.VersionDeletion;
+import io.sealift.protocol.api.VersionApi.VersionsDeleted;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

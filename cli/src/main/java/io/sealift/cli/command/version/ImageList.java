@@ -1,13 +1,5 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageApi.ImagesJson;
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageName;
-import io.sealift.api.ListFilter;
-import io.sealift.api.NameJson;
-import io.sealift.api.RefusedException;
-import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.Regions;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -16,6 +8,14 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.Site;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.ImagesJson;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.VersionApi;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ImageName;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.ShareChange;
-import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ShareChange;
+import io.sealift.protocol.api.VersionApi.SharesChanged;
 import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;

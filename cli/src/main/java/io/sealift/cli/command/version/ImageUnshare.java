@@ -1,12 +1,12 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.ShareChange;
-import io.sealift.api.VersionApi.ShareDrop;
-import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ShareChange;
+import io.sealift.protocol.api.VersionApi.ShareDrop;
+import io.sealift.protocol.api.VersionApi.SharesChanged;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

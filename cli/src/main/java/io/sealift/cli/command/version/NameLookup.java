@@ -1,11 +1,11 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ListFilter;
-import io.sealift.api.NameJson;
-import io.sealift.api.VersionApi;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ListFilter;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionApi;
 import java.io.IOException;
 import java.util.Optional;
 

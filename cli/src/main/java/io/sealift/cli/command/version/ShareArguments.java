@@ -1,9 +1,9 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ImageName;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ImageName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

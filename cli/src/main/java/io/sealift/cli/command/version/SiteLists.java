@@ -1,12 +1,12 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.NameJson;
-import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionCopy;
 import io.sealift.client.ImageNames;
 import io.sealift.client.site.SiteCatalog;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.view.SiteImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

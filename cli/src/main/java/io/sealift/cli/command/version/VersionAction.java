@@ -1,12 +1,5 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.ApiRoute;
-import io.sealift.api.ImageJson;
-import io.sealift.api.NameJson;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.VersionChange;
-import io.sealift.api.VersionJson;
-import io.sealift.api.VersionJson.VersionState;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.terminal.Wording;
@@ -15,6 +8,13 @@ import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.VersionChange;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

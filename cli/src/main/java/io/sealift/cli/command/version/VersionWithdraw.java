@@ -1,8 +1,8 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.api.VersionApi;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.VersionApi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

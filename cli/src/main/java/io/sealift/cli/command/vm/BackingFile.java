@@ -1,14 +1,14 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.Remedy;
 import io.sealift.cli.command.CommandFailures;
 import io.sealift.client.ImageNames;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.serve.NbdDisks;
-import io.sealift.privilege.OpenedFile;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.privilege.OpenedFile;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;

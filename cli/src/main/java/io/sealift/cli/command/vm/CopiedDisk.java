@@ -1,11 +1,11 @@
 package io.sealift.cli.command.vm;
 
+import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.format.VmDiskWriter;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.PrivateNbdServer;
 import io.sealift.client.remote.RemoteDisk;
 import io.sealift.client.transfer.TransferProgress;
-import io.sealift.disk.FileDisk;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import java.io.IOException;

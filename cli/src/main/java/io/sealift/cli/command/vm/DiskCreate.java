@@ -1,9 +1,5 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageJson;
-import io.sealift.api.Open;
-import io.sealift.api.VersionApi.ImageFound;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImage;
@@ -24,10 +20,14 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.ForeignText;
-import io.sealift.view.HostApi;
-import io.sealift.view.HostApi.DiskPassphrase;
-import io.sealift.view.HostApi.NewDiskKey;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.view.HostApi;
+import io.sealift.protocol.view.HostApi.DiskPassphrase;
+import io.sealift.protocol.view.HostApi.NewDiskKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.ImageJson.ImageHold;
-import io.sealift.api.Remedy;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.Quotation;
+import io.sealift.protocol.api.ImageJson.ImageHold;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.Quotation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

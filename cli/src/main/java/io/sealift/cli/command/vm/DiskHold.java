@@ -1,13 +1,13 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImage;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.format.VmDiskWriter;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageJson.ImageHold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

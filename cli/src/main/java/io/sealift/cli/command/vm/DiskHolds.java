@@ -1,13 +1,13 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.HoldApi;
-import io.sealift.api.HoldApi.HoldAdded;
-import io.sealift.api.HoldApi.NewHold;
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageJson.ImageHold;
 import io.sealift.client.ApiClient;
 import io.sealift.client.HostName;
 import io.sealift.client.RestFailure;
+import io.sealift.protocol.api.HoldApi;
+import io.sealift.protocol.api.HoldApi.HoldAdded;
+import io.sealift.protocol.api.HoldApi.NewHold;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageJson.ImageHold;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

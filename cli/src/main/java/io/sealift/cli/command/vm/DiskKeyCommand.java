@@ -4,7 +4,7 @@ import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.api.Remedy;
 import io.sealift.cli.terminal.ProgramName;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.Notes;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.CompanionFile;
-import io.sealift.file.Directories;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.CompanionFile;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

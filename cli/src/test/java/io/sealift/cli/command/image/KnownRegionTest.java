@@ -11,7 +11,7 @@ import io.sealift.client.report.Notes;
 import io.sealift.client.site.Sites;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.model.RegionId;
-import io.sealift.signature.AccessKey;
+import io.sealift.security.signature.AccessKey;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

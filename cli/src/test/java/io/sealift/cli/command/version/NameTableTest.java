@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.api.NameJson;
 import io.sealift.cli.CliRun;
 import io.sealift.cli.WithCoordinator;
 import io.sealift.cli.terminal.Printout;
+import io.sealift.protocol.api.NameJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,11 +2,11 @@ package io.sealift.cli.command.vm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.ImageJson;
-import io.sealift.api.ImageJsonBuilder;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageJsonBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
@@ -12,6 +11,7 @@ import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 
 /** {@code DescribeImages} and {@code DescribeImageFromFamily}. */

@@ -2,8 +2,6 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.api.Build;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
@@ -16,6 +14,8 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.AccountId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageStatus;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Optional;

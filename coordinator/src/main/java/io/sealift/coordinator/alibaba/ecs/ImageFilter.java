@@ -2,7 +2,6 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.ClusterState;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

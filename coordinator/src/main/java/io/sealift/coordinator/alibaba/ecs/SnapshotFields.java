@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
-import io.sealift.protocol.SourceSnapshot;
+import io.sealift.protocol.message.SourceSnapshot;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
@@ -17,6 +16,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.CatalogCommand.PutAlias;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
+import io.sealift.protocol.message.KeyDescription;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
@@ -17,8 +16,9 @@ import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;

@@ -6,7 +6,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.model.KeyId;
-import io.sealift.protocol.KeyRotation;
+import io.sealift.protocol.message.KeyRotation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.JobState;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

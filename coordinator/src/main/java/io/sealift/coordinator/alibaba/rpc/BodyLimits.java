@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.RequestHead;
+import io.sealift.protocol.api.RefusedException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.Semaphore;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.file.Resources;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.runtime.file.Resources;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authentication.Signed;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.OldSignature;
 import io.sealift.coordinator.account.SignatureDate;
-import io.sealift.signature.Acs3Signature;
-import io.sealift.signature.RpcSignature;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.Acs3Signature;
+import io.sealift.security.signature.RpcSignature;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 
 /** Refuses a request with a documented code. */
 public final class RpcException extends RefusedException {

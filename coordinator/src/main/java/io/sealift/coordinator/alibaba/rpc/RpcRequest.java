@@ -6,7 +6,7 @@ import io.sealift.coordinator.api.http.HttpExchange;
 import io.sealift.coordinator.api.http.QueryString;
 import io.sealift.coordinator.api.http.RequestHead;
 import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
-import io.sealift.signature.SignedRequest;
+import io.sealift.security.signature.SignedRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

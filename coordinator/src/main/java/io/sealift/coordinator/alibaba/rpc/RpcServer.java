@@ -1,8 +1,6 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
@@ -13,6 +11,8 @@ import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.api.http.RequestPipeline;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;

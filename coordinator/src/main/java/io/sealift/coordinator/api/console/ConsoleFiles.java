@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.file.Resources;
+import io.sealift.runtime.file.Resources;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.console;
 
-import io.sealift.connection.ConnectionGuard;
+import io.sealift.net.server.ConnectionGuard;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;

@@ -1,9 +1,5 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.Empty;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.command.Command;
@@ -12,7 +8,11 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.Right;
 import io.sealift.model.TraceParent;
-import io.sealift.signature.SessionToken;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.Empty;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.SessionToken;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.vertx.core.buffer.Buffer;
 import java.time.Instant;

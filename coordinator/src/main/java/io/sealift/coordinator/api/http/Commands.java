@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;

@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.http;
 
 import io.sealift.coordinator.api.http.Response.Event;
 import io.sealift.coordinator.api.http.Response.Position;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Optional;

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.sealift.api.RefusedException;
-import io.sealift.protocol.JsonProblem;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.StrictJson;
 import java.util.Map;
 
 /** Parses bodies and parameters strictly. An error is one line that names the field. */

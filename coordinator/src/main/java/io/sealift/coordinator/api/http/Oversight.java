@@ -1,14 +1,14 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.RefusedException;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.Remedy;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.api.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.api.RefusedException;
+import io.sealift.protocol.api.RefusedException;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;

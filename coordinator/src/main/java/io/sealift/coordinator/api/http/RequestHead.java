@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
-import io.sealift.signature.SignedRequest;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.SignedRequest;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.ByteBuffer;

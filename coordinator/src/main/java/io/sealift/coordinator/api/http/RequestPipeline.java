@@ -1,9 +1,5 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
-import io.sealift.api.RefusedException;
-import io.sealift.connection.ConnectionGuard;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Authenticator.Effect;
@@ -13,8 +9,12 @@ import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.TraceParent;
-import io.sealift.telemetry.TraceScope;
-import io.sealift.telemetry.Traces;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.telemetry.TraceScope;
+import io.sealift.runtime.telemetry.Traces;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClosedException;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.connection.ConnectionGuard;
-import io.sealift.connection.FairPlaces;
 import io.sealift.model.AccountId;
-import io.sealift.release.ReleaseHeader;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.FairPlaces;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Identity;
@@ -9,9 +7,11 @@ import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.model.IdSource;
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.SessionToken;
-import io.sealift.signature.SignInLink;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.SessionToken;
+import io.sealift.security.signature.SignInLink;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.api.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.api.ApiRoute;
-import io.sealift.api.Reason;
-import io.sealift.api.Refusal;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.http.EndpointHandler.EndpointSpec;
 import io.sealift.coordinator.api.http.RestAuthenticator.Access;
 import io.sealift.model.IdSource;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;

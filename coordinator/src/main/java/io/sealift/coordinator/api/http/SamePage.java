@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.api.RefusedException;
-import io.sealift.signature.SignedRequest;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.SignedRequest;
 import java.util.Map;
 import java.util.regex.Pattern;
 

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.http;
 
-import io.sealift.signature.SessionToken;
+import io.sealift.security.signature.SessionToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

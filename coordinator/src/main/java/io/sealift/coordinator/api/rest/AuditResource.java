@@ -1,13 +1,13 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
-import io.sealift.audit.AuditReader;
-import io.sealift.audit.AuditReader.Question;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
+import io.sealift.operations.audit.AuditReader;
+import io.sealift.operations.audit.AuditReader.Question;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.TransferApi;
-import io.sealift.api.TransferApi.MismatchReport;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -16,6 +13,9 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.ImageId;
 import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.protocol.api.TransferApi.MismatchReport;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.JobApi.PlannedTarget;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.CopyRequest;
+import io.sealift.protocol.api.JobApi.PlannedTarget;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CopyRequest;
 import java.util.List;
 
 /** Checks a copy request without changing anything. */

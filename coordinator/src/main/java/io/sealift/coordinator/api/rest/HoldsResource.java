@@ -1,14 +1,14 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.HoldApi;
-import io.sealift.api.HoldApi.HoldAdded;
-import io.sealift.api.HoldApi.NewHold;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.HoldApi;
+import io.sealift.protocol.api.HoldApi.HoldAdded;
+import io.sealift.protocol.api.HoldApi.NewHold;
+import io.sealift.protocol.api.RefusedException;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;

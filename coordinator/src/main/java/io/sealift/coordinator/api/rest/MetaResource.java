@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.SiteApi;
-import io.sealift.api.SiteApi.StatusJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
-import io.sealift.file.Resources;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.api.SiteApi.StatusJson;
+import io.sealift.runtime.file.Resources;
 import java.util.Optional;
 import java.util.function.Supplier;
 

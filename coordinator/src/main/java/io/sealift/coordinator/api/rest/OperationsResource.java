@@ -1,11 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.api.JobApi;
-import io.sealift.api.JobApi.OperationsJson;
-import io.sealift.api.OperationAccepted;
-import io.sealift.api.OperationJson;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -16,6 +11,11 @@ import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.JobApi.OperationsJson;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

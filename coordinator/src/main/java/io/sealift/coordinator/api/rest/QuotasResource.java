@@ -1,15 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.QuotaRequest;
-import io.sealift.api.AccountApi.StorageUsage;
-import io.sealift.api.AccountApi.UsageListJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.QuotaRequest;
+import io.sealift.protocol.api.AccountApi.StorageUsage;
+import io.sealift.protocol.api.AccountApi.UsageListJson;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

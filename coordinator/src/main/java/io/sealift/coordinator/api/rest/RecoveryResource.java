@@ -1,10 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.RecoveryApi;
-import io.sealift.api.RecoveryApi.AcceptKeyRing;
-import io.sealift.api.RecoveryApi.Confirmation;
-import io.sealift.api.RecoveryApi.Rebuild;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -14,6 +9,11 @@ import io.sealift.coordinator.command.Command.RebuildRegion;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.api.RecoveryApi.AcceptKeyRing;
+import io.sealift.protocol.api.RecoveryApi.Confirmation;
+import io.sealift.protocol.api.RecoveryApi.Rebuild;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;

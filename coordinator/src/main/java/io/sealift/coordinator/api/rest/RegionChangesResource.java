@@ -1,13 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.RegionApi;
-import io.sealift.api.RegionApi.AddedRegion;
-import io.sealift.api.RegionApi.NewRegion;
-import io.sealift.api.RegionApi.RegionsChange;
-import io.sealift.api.RegionApi.RemovalQuery;
-import io.sealift.api.RegionApi.RemovedRegion;
-import io.sealift.api.RegionApi.Replacement;
 import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
@@ -17,6 +9,14 @@ import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.RegionApi.AddedRegion;
+import io.sealift.protocol.api.RegionApi.NewRegion;
+import io.sealift.protocol.api.RegionApi.RegionsChange;
+import io.sealift.protocol.api.RegionApi.RemovalQuery;
+import io.sealift.protocol.api.RegionApi.RemovedRegion;
+import io.sealift.protocol.api.RegionApi.Replacement;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

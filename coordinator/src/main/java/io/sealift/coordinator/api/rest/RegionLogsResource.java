@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.DiagnosisApi;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.progress.KnownDiagnoses;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.DiagnosisApi;
+import io.sealift.protocol.api.RefusedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

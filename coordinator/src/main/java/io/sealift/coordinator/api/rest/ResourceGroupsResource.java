@@ -1,10 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.NewResourceGroup;
-import io.sealift.api.AccountApi.ResourceGroupCreated;
-import io.sealift.api.AccountApi.ResourceGroupJson;
-import io.sealift.api.AccountApi.ResourceGroupsJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -12,6 +7,11 @@ import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.model.IdSource;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.NewResourceGroup;
+import io.sealift.protocol.api.AccountApi.ResourceGroupCreated;
+import io.sealift.protocol.api.AccountApi.ResourceGroupJson;
+import io.sealift.protocol.api.AccountApi.ResourceGroupsJson;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

@@ -1,11 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.VersionApi;
-import io.sealift.api.VersionApi.ImageShares;
-import io.sealift.api.VersionApi.ShareChange;
-import io.sealift.api.VersionApi.ShareDrop;
-import io.sealift.api.VersionApi.SharesChanged;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -15,6 +9,12 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ImageShares;
+import io.sealift.protocol.api.VersionApi.ShareChange;
+import io.sealift.protocol.api.VersionApi.ShareDrop;
+import io.sealift.protocol.api.VersionApi.SharesChanged;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

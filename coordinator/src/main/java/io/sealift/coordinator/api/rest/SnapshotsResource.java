@@ -1,10 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.ImageApi;
-import io.sealift.api.ImageApi.SnapshotRetention;
-import io.sealift.api.ImageApi.SnapshotsJson;
-import io.sealift.api.RefusedException;
-import io.sealift.api.SnapshotJson;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
@@ -15,6 +10,11 @@ import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.SnapshotQuery;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.ImageApi.SnapshotRetention;
+import io.sealift.protocol.api.ImageApi.SnapshotsJson;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.SnapshotJson;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

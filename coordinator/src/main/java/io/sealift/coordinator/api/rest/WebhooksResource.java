@@ -1,14 +1,14 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.api.AccountApi;
-import io.sealift.api.AccountApi.WebhookJson;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.api.http.Call;
 import io.sealift.coordinator.api.http.Response;
 import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.AccountApi.WebhookJson;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

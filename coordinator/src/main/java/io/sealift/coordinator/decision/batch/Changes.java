@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.Right;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.JobEventMessage;
+import io.sealift.protocol.message.JobEventMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

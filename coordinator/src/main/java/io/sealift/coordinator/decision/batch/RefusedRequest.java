@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.api.Refusal;
 import io.sealift.model.AccountId;
 import io.sealift.model.RequestToken;
+import io.sealift.protocol.api.Refusal;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyBudget;
@@ -19,10 +16,13 @@ import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyRotation;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.TaskMessage.KeyAction;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyRotation;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;

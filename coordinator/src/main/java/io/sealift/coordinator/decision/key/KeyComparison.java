@@ -5,8 +5,8 @@ import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.ReadableTime;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.ReportMessage.ManifestPage;
 import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -11,9 +10,10 @@ import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.KeyId;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.DirectiveMessage.KeyKnown;
-import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -11,9 +11,9 @@ import io.sealift.model.Counted;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.ReadableTime;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
-import io.sealift.protocol.ReportMessage.KeyChanged;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.ReportMessage.KeyChanged;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.key;
 
-import io.sealift.api.KeyRingCondition;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.BackupSigners;
@@ -15,9 +14,10 @@ import io.sealift.model.AgentName;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyRingFindings;
-import io.sealift.protocol.KeyRingFindings.MissingKey;
-import io.sealift.protocol.ReportMessage.KeyRingChecked;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

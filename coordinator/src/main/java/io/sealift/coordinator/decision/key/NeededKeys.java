@@ -11,9 +11,9 @@ import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyRingFindings;
-import io.sealift.protocol.KeyRotation;
-import io.sealift.protocol.ManifestProblem;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRotation;
+import io.sealift.protocol.message.ManifestProblem;
 import java.time.Instant;
 import java.util.Optional;
 

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
@@ -11,6 +9,8 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,10 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.ImportRequest;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyRules;
@@ -23,6 +18,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobKind;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
@@ -21,6 +17,10 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
@@ -17,6 +16,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 

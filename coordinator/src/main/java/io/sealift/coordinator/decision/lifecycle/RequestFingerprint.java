@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.sealift.protocol.StrictJson;
-import io.sealift.signature.Hashes;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.Hashes;
 
 /** Shows whether a repeated request equals the first one. */
 final class RequestFingerprint {

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
@@ -15,6 +14,7 @@ import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 

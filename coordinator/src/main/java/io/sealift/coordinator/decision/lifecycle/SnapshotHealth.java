@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

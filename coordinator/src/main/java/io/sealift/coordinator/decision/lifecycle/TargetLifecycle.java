@@ -1,8 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
@@ -24,7 +21,10 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.CommittedSnapshot;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CommittedSnapshot;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.api.JobKind;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
@@ -21,6 +20,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.JobKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -12,7 +12,7 @@ import io.sealift.coordinator.state.Unusable;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
+import io.sealift.protocol.message.Transfer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

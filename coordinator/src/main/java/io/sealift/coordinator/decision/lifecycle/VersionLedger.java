@@ -3,7 +3,6 @@ package io.sealift.coordinator.decision.lifecycle;
 import static io.sealift.coordinator.state.Webhook.EventType.VERSION_RELEASED;
 import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
 
-import io.sealift.api.ImportedFrom;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.Image;
@@ -14,7 +13,8 @@ import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
-import io.sealift.publisher.PublisherSignature;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

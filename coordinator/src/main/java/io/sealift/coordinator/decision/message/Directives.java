@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.message;
 
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.EngineTime;
@@ -13,8 +12,9 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.DirectiveMessage;
-import io.sealift.protocol.TargetDirective;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.TargetDirective;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.protocol.SourceSnapshot;
-import io.sealift.ticket.TransferTicket;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.RecoveryApi;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.CatalogEntry;
@@ -9,9 +7,11 @@ import io.sealift.coordinator.state.CatalogEntry.OfImage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.CatalogText;
-import io.sealift.protocol.Quotation;
-import io.sealift.signature.Hashes;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.KeyRingCondition;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyReports;
@@ -19,6 +17,8 @@ import io.sealift.coordinator.state.Unusable;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

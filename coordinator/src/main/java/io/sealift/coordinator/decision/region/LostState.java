@@ -9,12 +9,12 @@ import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UsedNumber;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.JournalHistory;
-import io.sealift.protocol.JournalPosition;
-import io.sealift.protocol.ReportMessage;
-import io.sealift.protocol.SignedPosition;
-import io.sealift.view.SignedImage;
-import io.sealift.view.SiteImage;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SignedPosition;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteImage;
 import java.util.Optional;
 
 /**

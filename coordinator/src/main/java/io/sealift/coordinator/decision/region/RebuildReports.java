@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.RecoveryApi;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
@@ -15,8 +14,9 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.ReportMessage.ManifestPage;
-import io.sealift.protocol.ReportMessage.ManifestsRead;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.message.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.ReportMessage.ManifestsRead;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

@@ -1,9 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.OperationState;
-import io.sealift.api.Reason;
-import io.sealift.api.RefusedException;
-import io.sealift.api.RegionChange;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.Changes;
@@ -48,6 +44,10 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

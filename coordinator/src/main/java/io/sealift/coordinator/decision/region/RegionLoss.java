@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.Remedy;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.KeptVersions;
@@ -19,6 +17,8 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Remedy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

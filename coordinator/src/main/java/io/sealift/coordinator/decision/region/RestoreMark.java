@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.AccountRole;
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.ClusterState;
@@ -18,6 +16,8 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UsedNumber;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.OperationState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyCommands;
@@ -23,7 +22,8 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import io.sealift.coordinator.state.UsedNumber;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.SignedRevocations;
+import io.sealift.protocol.message.SignedRevocations;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

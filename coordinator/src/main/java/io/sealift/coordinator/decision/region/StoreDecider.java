@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
@@ -11,9 +10,10 @@ import io.sealift.model.ClusterId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
-import io.sealift.protocol.AgentMessage.AgentRegistered;
-import io.sealift.protocol.AgentMessage.StoreOffered;
-import io.sealift.protocol.StoreIdentity;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessage.StoreOffered;
+import io.sealift.protocol.message.StoreIdentity;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

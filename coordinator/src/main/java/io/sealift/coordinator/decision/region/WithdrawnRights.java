@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.region;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
 
 /** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
 record WithdrawnRights(ClusterState state) {

@@ -1,8 +1,5 @@
 package io.sealift.coordinator.decision.scrub;
 
-import io.sealift.api.ImageStatus;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
@@ -25,8 +22,11 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.Transfer;
-import io.sealift.schedule.Backoff;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.runtime.schedule.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

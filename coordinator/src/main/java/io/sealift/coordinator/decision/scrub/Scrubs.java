@@ -1,7 +1,5 @@
 package io.sealift.coordinator.decision.scrub;
 
-import io.sealift.api.RefusedException;
-import io.sealift.api.RegionChange;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.CopyTask;
@@ -9,8 +7,10 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.CommittedSnapshot;
-import io.sealift.protocol.SnapshotCheck;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.RegionChange;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.SnapshotCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

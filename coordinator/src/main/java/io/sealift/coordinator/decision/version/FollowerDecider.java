@@ -1,8 +1,5 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.api.FollowApi.HostRemoval;
-import io.sealift.api.FollowApi.HostReport;
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.FieldRules;
@@ -12,7 +9,10 @@ import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.api.FollowApi.HostRemoval;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.ForeignText;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

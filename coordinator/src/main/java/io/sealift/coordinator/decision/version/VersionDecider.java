@@ -1,10 +1,5 @@
 package io.sealift.coordinator.decision.version;
 
-import io.sealift.api.Build;
-import io.sealift.api.ImageName;
-import io.sealift.api.JobState;
-import io.sealift.api.RefusedException;
-import io.sealift.api.VersionApi.RuleChange;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
@@ -26,9 +21,14 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.digest.ImageDigest;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.VersionApi.RuleChange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobState;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobState;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.NavigableSet;

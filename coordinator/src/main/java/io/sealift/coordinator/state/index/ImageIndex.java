@@ -1,7 +1,6 @@
 package io.sealift.coordinator.state.index;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -19,7 +18,8 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.KeyState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
+import io.sealift.protocol.api.JobState;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -8,6 +7,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

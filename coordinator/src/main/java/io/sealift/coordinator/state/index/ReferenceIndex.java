@@ -1,7 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.JobState;
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
@@ -23,6 +21,8 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.OperationState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

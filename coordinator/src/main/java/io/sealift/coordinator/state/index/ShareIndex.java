@@ -1,12 +1,12 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.RefusedException;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.Right;
+import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

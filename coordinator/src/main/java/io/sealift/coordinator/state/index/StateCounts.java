@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.JobState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Follower;
@@ -11,6 +10,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.JobState;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;

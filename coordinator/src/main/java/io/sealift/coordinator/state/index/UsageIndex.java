@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.AccountApi.StorageUsage;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Quota;
@@ -8,6 +7,7 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi.StorageUsage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

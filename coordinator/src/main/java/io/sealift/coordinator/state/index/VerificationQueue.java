@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
@@ -8,6 +7,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.OperationState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;

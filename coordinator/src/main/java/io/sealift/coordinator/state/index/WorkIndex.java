@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.api.OperationState;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.CopyTask.Segment;
@@ -15,6 +14,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
+import io.sealift.protocol.api.OperationState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;

@@ -3,7 +3,6 @@ package io.sealift.coordinator.alibaba.ecs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.state.ClusterState;
@@ -15,6 +14,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.signature.AccessKey;
-import io.sealift.signature.SessionToken;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.SessionToken;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,10 +10,10 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.TreeScanner;
-import io.sealift.api.AccountApi;
-import io.sealift.api.ApiRoute;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -64,10 +64,11 @@ public final class OpenApiPage {
 
   /** Adds an answer for each status that a code of {@code Refusal} has. */
   private void addErrors() {
-    ObjectNode error = schemas.of(sources.type("io.sealift.api.ErrorJson").asType());
+    ObjectNode error = schemas.of(sources.type("io.sealift.protocol.api.ErrorJson").asType());
     ObjectNode answers = document.withObjectProperty("components").putObject("responses");
     Map<String, Element> codes = new TreeMap<>();
-    for (Element code : sources.type("io.sealift.api.Refusal.Code").getEnclosedElements()) {
+    for (Element code :
+        sources.type("io.sealift.protocol.api.Refusal.Code").getEnclosedElements()) {
       codes.put(code.getSimpleName().toString(), code);
     }
     new TreeScanner<@Nullable Void, @Nullable Void>() {
@@ -85,7 +86,7 @@ public final class OpenApiPage {
         }
         return null;
       }
-    }.scan(sources.trees().getTree(sources.type("io.sealift.api.Refusal.Code")), null);
+    }.scan(sources.trees().getTree(sources.type("io.sealift.protocol.api.Refusal.Code")), null);
   }
 
   private static String camelCase(String constant) {
@@ -264,7 +265,7 @@ public final class OpenApiPage {
       return (ApiRoute<?, ?>) api.getField(constant.getSimpleName().toString()).get(null);
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(
-          "a route must be a constant in io.sealift.api: " + constant, e);
+          "a route must be a constant in io.sealift.protocol.api: " + constant, e);
     }
   }
 

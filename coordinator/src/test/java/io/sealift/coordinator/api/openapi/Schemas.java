@@ -7,7 +7,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -53,7 +53,7 @@ final class Schemas {
           Map.entry("Who", "AuditRecordWho"));
 
   /** The endpoint returns these records as they are in the log. */
-  private static final String UNPARSED = "io.sealift.audit.AuditRecord";
+  private static final String UNPARSED = "io.sealift.operations.audit.AuditRecord";
 
   // Descriptions can start with the valid values.
   private static final Pattern RANGE = Pattern.compile("(\\d+) to (\\d+)\\b.*");

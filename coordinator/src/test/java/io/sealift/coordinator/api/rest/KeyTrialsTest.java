@@ -2,16 +2,16 @@ package io.sealift.coordinator.api.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.api.JobApi.KeyCheck;
-import io.sealift.api.JobApi.PlannedTarget;
-import io.sealift.api.JobApi.TargetProblem;
-import io.sealift.api.Open;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.KeyTrial;
+import io.sealift.protocol.api.JobApi.KeyCheck;
+import io.sealift.protocol.api.JobApi.PlannedTarget;
+import io.sealift.protocol.api.JobApi.TargetProblem;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.message.KeyTrial;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,6 @@ package io.sealift.coordinator.state.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.sealift.api.ImageStatus;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -22,6 +21,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.model.KeyId;
-import io.sealift.protocol.DirectiveMessage.KeyKnown;
-import io.sealift.protocol.DirectiveMessage.KeyRingAccepted;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyRingFindings;
-import io.sealift.protocol.KeyRingFindings.MissingKey;
-import io.sealift.protocol.KeyRotation;
+import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRotation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

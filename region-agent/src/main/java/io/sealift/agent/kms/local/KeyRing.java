@@ -1,14 +1,14 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.backup.BackupSigner;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SortedLists;
-import io.sealift.protocol.KeyDescription;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.protocol.message.KeyDescription;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,10 +1,10 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.store.SharedFiles.Content;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
-import io.sealift.schedule.Backoff;
-import io.sealift.schedule.Retries;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

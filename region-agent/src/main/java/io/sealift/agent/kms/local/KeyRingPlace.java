@@ -9,7 +9,7 @@ import io.sealift.agent.kms.OuterKms;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
-import io.sealift.schedule.SteadyClock;
+import io.sealift.runtime.schedule.SteadyClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;

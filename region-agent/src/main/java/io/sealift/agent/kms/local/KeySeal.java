@@ -2,8 +2,8 @@ package io.sealift.agent.kms.local;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Hkdf;
-import io.sealift.cipher.AesGcm;
 import io.sealift.model.KeyId;
+import io.sealift.security.cipher.AesGcm;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

@@ -1,7 +1,7 @@
 package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.vault.VaultSettings;
-import io.sealift.protocol.KeyProtection;
+import io.sealift.protocol.message.KeyProtection;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.sealift.agent.kms.local;
 
-import io.sealift.privilege.ActingUser;
-import io.sealift.privilege.Subprocesses;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingFindings;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -2,8 +2,8 @@ package io.sealift.agent.kms.local;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SharedFiles;
-import io.sealift.protocol.PeerJson;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

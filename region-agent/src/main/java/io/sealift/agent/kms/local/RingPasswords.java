@@ -1,8 +1,8 @@
 package io.sealift.agent.kms.local;
 
-import io.sealift.cipher.DrawnPassword;
-import io.sealift.file.AtomicFile;
-import io.sealift.file.Directories;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.cipher.DrawnPassword;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

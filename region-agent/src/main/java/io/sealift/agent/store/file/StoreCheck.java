@@ -1,9 +1,9 @@
 package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.StoreException;
-import io.sealift.file.Directories;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
+import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

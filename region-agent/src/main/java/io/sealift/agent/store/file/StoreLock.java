@@ -1,10 +1,10 @@
 package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.StoreException;
-import io.sealift.file.BootId;
-import io.sealift.file.WriteProbe;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
+import io.sealift.runtime.file.BootId;
+import io.sealift.runtime.file.WriteProbe;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

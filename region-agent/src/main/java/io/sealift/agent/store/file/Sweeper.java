@@ -4,7 +4,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.SweepRules;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

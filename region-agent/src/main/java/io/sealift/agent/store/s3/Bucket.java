@@ -3,7 +3,7 @@ package io.sealift.agent.store.s3;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.SharedFiles;
 import io.sealift.agent.store.StoreException;
-import io.sealift.http.ByteRange;
+import io.sealift.net.http.ByteRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.sealift.agent.store.s3;
 
-import io.sealift.config.ConfigCheck;
-import io.sealift.config.ConfigKey;
-import io.sealift.config.ConfigType;
-import io.sealift.config.ConfigValues;
+import io.sealift.runtime.config.ConfigCheck;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

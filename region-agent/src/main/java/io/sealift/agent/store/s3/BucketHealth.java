@@ -3,7 +3,7 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.WriteRefusal;
-import io.sealift.schedule.SteadyClock;
+import io.sealift.runtime.schedule.SteadyClock;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

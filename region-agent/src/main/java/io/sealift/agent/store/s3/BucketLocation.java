@@ -9,7 +9,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.ForeignText;
+import io.sealift.protocol.message.ForeignText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.util.Optional;
 
 /** The names of a store's objects. They are the paths of its files in a directory. */

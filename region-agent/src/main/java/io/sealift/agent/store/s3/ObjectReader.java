@@ -2,7 +2,7 @@ package io.sealift.agent.store.s3;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
-import io.sealift.http.ByteRange;
+import io.sealift.net.http.ByteRange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

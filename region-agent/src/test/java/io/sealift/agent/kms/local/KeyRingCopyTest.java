@@ -3,14 +3,14 @@ package io.sealift.agent.kms.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.file.AtomicFile;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;
-import io.sealift.protocol.KeyDescription;
-import io.sealift.protocol.KeyState;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.testing.LoneKms;
-import io.sealift.cipher.PasswordSeal;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.StrictJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.cipher.PasswordSeal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

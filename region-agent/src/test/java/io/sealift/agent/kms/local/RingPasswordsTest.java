@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.testing.LoneKms;
-import io.sealift.cipher.DrawnPassword;
-import io.sealift.file.AtomicFile;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.security.cipher.DrawnPassword;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.sealift.agent.store.StoreLayout;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

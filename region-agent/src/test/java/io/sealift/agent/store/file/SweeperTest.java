@@ -14,7 +14,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -16,7 +16,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.WriteRefusal;
-import io.sealift.protocol.SegmentFileName;
+import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

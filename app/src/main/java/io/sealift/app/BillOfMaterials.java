@@ -1,0 +1,146 @@
+package io.sealift.app;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.app.ThirdPartyList.Component;
+import io.sealift.app.ThirdPartyList.Part;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+
+/**
+ * Completes Maven's {@code bom.json} from {@code THIRD-PARTY.txt}, so that the two always agree.
+ * The build runs it, and fails unless the list names exactly the libraries of the program.
+ */
+final class BillOfMaterials {
+  private final ThirdPartyList list;
+  private final JsonNode bom;
+  private final Set<String> mistakes = new TreeSet<>();
+
+  private BillOfMaterials(ThirdPartyList list, JsonNode bom) {
+    this.list = list;
+    this.bom = bom;
+  }
+
+  /**
+   * Rewrites BOM. {@code libraries LIST BOM DIRECTORY} checks the jars of the directory and sets
+   * their licences. {@code runtime LIST BOM} adds the Java that runs this class, because downloads
+   * and container images each have their own.
+   */
+  public static void main(String[] arguments) throws IOException {
+    boolean isRuntime = arguments[0].equals("runtime");
+    Path file = Path.of(arguments[2]);
+    if (!isRuntime && Files.notExists(file)) {
+      // Maven writes none with --offline. Then nothing can be packed, but tests must run.
+      return;
+    }
+    BillOfMaterials bill =
+        new BillOfMaterials(
+            ThirdPartyList.parse(Files.readString(Path.of(arguments[1]))),
+            new ObjectMapper().readTree(Files.readString(file)));
+    // After a failure, no unchecked file may be left to pack.
+    Files.delete(file);
+    if (isRuntime) {
+      bill.addRuntime();
+    } else {
+      bill.completeLibraries(Path.of(arguments[3]));
+    }
+    if (!bill.mistakes.isEmpty()) {
+      throw new IllegalStateException(
+          "correct " + arguments[1] + ":\n" + String.join("\n", bill.mistakes));
+    }
+    Files.writeString(file, bill.bom.toPrettyString() + "\n");
+  }
+
+  private void completeLibraries(Path directory) throws IOException {
+    Set<String> shipped = new HashSet<>();
+    for (JsonNode library : bom.path("components")) {
+      String group = library.path("group").asText();
+      String jar = library.path("name").asText();
+      shipped.add(group + ":" + jar);
+      Optional<Component> named = list.find(group, jar);
+      if (named.isPresent()) {
+        complete((ObjectNode) library, named.get());
+      } else if (!group.equals("io.sealift")) {
+        mistakes.add(group + ":" + jar + " is in the program, but not in the list");
+      }
+    }
+    list.components().forEach(component -> checkComponent(component, shipped));
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(directory, "*.jar")) {
+      for (Path jar : jars) {
+        checkFile(jar);
+      }
+    }
+  }
+
+  private void complete(ObjectNode library, Component named) {
+    String jar = library.path("name").asText();
+    // Maven gives no id to a licence whose name it does not recognize.
+    List<String> offered = library.path("licenses").findValuesAsText("id");
+    if (!offered.isEmpty() && !offered.contains(named.licence())) {
+      mistakes.add(jar + " is under " + String.join(" or ", offered) + ", not " + named.licence());
+    }
+    setLicence(library, named.licence());
+    for (Part part : named.partsOf(jar)) {
+      add(library, "library", part.name(), part.licence());
+    }
+  }
+
+  private void checkComponent(Component component, Set<String> shipped) {
+    Stream.concat(component.jars().stream(), component.parts().stream().map(Part::jar))
+        .filter(jar -> !shipped.contains(component.name() + ":" + jar))
+        .forEach(jar -> mistakes.add(jar + " is in the list, but not in the program"));
+    component
+        .licences()
+        .filter(licence -> !list.licencesWithText().contains(licence))
+        .forEach(licence -> mistakes.add(component.name() + " needs the text of " + licence));
+  }
+
+  private void checkFile(Path file) throws IOException {
+    String name = file.getFileName().toString();
+    if (name.startsWith("sealift-")) {
+      return;
+    }
+    String jar = name.replaceFirst("-[0-9].*", "");
+    if (list.components().stream().noneMatch(component -> component.jars().contains(jar))) {
+      mistakes.add(name + " is in the program, but not in the list");
+    }
+    try (ZipFile content = new ZipFile(file.toFile())) {
+      if (content.stream().anyMatch(entry -> entry.getName().endsWith(".so"))
+          && list.components().stream()
+              .flatMap(component -> component.partsOf(jar).stream())
+              .noneMatch(Part::isNative)) {
+        mistakes.add(jar + " has native code that is not in the list");
+      }
+    }
+  }
+
+  private void addRuntime() {
+    String version = System.getProperty("java.version");
+    add(bom, "platform", ThirdPartyList.RUNTIME, list.runtime().licence())
+        .put("version", Runtime.version().toString())
+        .put("publisher", System.getProperty("java.vendor"))
+        // Databases of weaknesses know all builds of OpenJDK by this name.
+        .put("cpe", "cpe:2.3:a:oracle:openjdk:" + version + ":*:*:*:*:*:*:*")
+        .put("purl", "pkg:generic/openjdk@" + version);
+  }
+
+  private static ObjectNode add(JsonNode parent, String type, String name, String licence) {
+    ObjectNode added = parent.withArrayProperty("components").addObject();
+    setLicence(added.put("type", type).put("name", name), licence);
+    return added;
+  }
+
+  private static void setLicence(ObjectNode component, String licence) {
+    component.putArray("licenses").addObject().put("expression", licence);
+  }
+}

@@ -1,0 +1,194 @@
+package io.sealift.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.client.ClientSettings;
+import io.sealift.net.kafka.Principals;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.cipher.AeadCipher;
+import io.sealift.security.cipher.AeadEngine;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TextVerifier;
+import io.sealift.security.tls.CertificateFiles;
+import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Loads the classes that everyday commands need. The launcher has Java archive them, so that
+ * commands start faster. The commands talk to a coordinator in this process that knows one image.
+ * Its agent refuses every transfer after the TLS handshake.
+ */
+final class ClassTraining {
+
+  private static final String REFUSAL = "only training";
+
+  private static final List<String> COMMANDS =
+      List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
+
+  /** The records of other commands, and the classes that a refused transfer does not reach. */
+  private static final String FURTHER_CLASSES =
+      "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
+
+  private ClassTraining() {}
+
+  /** Runs the commands, and fails when one of them ends in another way than it should. */
+  public static void main(String[] arguments)
+      throws IOException, GeneralSecurityException, ClassNotFoundException {
+    try (ServerSocket coordinator =
+        serve(
+            ServerSocketFactory.getDefault(), "200 OK", new SampleAnswers("127.0.0.1:1", "")::to)) {
+      COMMANDS.forEach(command -> run(at(coordinator), "", command));
+    }
+    Path directory = Files.createTempDirectory("sealift-training");
+    try {
+      transfer(directory);
+    } finally {
+      Directories.delete(directory);
+    }
+    TextSigner signer = new TextSigner(List.of(new byte[1]));
+    var unused = TextVerifier.of(signer.verifier().encoded()).verifies("", "", signer.sign("", ""));
+    AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
+    for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      if (jar.matches(".*sealift-[^/]*\\.jar")) {
+        loadFurtherClasses(jar);
+      }
+    }
+  }
+
+  private static void transfer(Path directory) throws IOException, GeneralSecurityException {
+    run(Map.of(), "", "init certificates --regions a --brokers 1 --dir", directory);
+    Path role = directory.resolve(Principals.COORDINATOR);
+    TlsCertificate own =
+        new CertificateFiles(role.resolve("tls.pem"), role.resolve("tls.key")).load(Instant.now());
+    SSLContext tls = SSLContext.getInstance("TLSv1.3");
+    tls.init(own.keyManagers().getKeyManagers(), null, null);
+    try (ServerSocket agent = serve(tls.getServerSocketFactory(), "403 Forbidden", any -> REFUSAL);
+        ServerSocket coordinator =
+            serve(
+                ServerSocketFactory.getDefault(),
+                "200 OK",
+                new SampleAnswers(
+                        "127.0.0.1:" + agent.getLocalPort(),
+                        CertificateTrust.sha256(own.certificate()))
+                    ::to)) {
+      Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
+      run(at(coordinator), REFUSAL, "image import --region a", disk);
+      run(at(coordinator), REFUSAL, "image export web --output", directory.resolve("exported.raw"));
+    }
+  }
+
+  private static Map<String, String> at(ServerSocket coordinator) {
+    return Map.of(
+        ClientSettings.ENDPOINT,
+        "http://127.0.0.1:" + coordinator.getLocalPort(),
+        ClientSettings.ACCESS_KEY_ID,
+        "id",
+        ClientSettings.ACCESS_KEY_SECRET,
+        "secret");
+  }
+
+  /** Runs a command that must fail with this reason, or succeed if the reason is empty. */
+  private static void run(
+      Map<String, String> environment, String reason, String command, Path... files) {
+    String[] words =
+        Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(files).map(Path::toString))
+            .toArray(String[]::new);
+    StringWriter errors = new StringWriter();
+    int exitCode =
+        Sealift.programFor(environment, InputStream.nullInputStream(), words)
+            .setOut(new PrintWriter(Writer.nullWriter()))
+            .setErr(new PrintWriter(errors))
+            .execute(words);
+    if (reason.isEmpty() ? exitCode != 0 : !errors.toString().contains(reason)) {
+      throw new IllegalStateException(
+          "%s ended with exit code %d: %s".formatted(command, exitCode, errors));
+    }
+  }
+
+  private static void loadFurtherClasses(String jar) throws IOException, ClassNotFoundException {
+    try (JarFile file = new JarFile(jar)) {
+      for (String name : file.stream().map(JarEntry::getName).toList()) {
+        if (name.matches(FURTHER_CLASSES)) {
+          Class.forName(
+              name.replace(".class", "").replace('/', '.'),
+              false,
+              ClassTraining.class.getClassLoader());
+        }
+      }
+    }
+  }
+
+  private interface Answers {
+    String to(String requestLine) throws IOException;
+  }
+
+  /** Starts a server that answers every request with this status. */
+  private static ServerSocket serve(ServerSocketFactory sockets, String status, Answers answers)
+      throws IOException {
+    ServerSocket server = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    start(() -> accept(server, status, answers));
+    return server;
+  }
+
+  private static void accept(ServerSocket server, String status, Answers answers) {
+    while (!server.isClosed()) {
+      try {
+        Socket connection = server.accept();
+        start(() -> answer(connection, status, answers));
+      } catch (IOException e) {
+        // The server was closed.
+      }
+    }
+  }
+
+  private static void start(Runnable work) {
+    Thread thread = new Thread(work, "answers");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void answer(Socket connection, String status, Answers answers) {
+    try (connection) {
+      BufferedReader requests =
+          new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
+      String request = "";
+      for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+        if (line.endsWith(" HTTP/1.1")) {
+          request = line;
+        } else if (line.isEmpty()) {
+          String body = answers.to(request);
+          connection
+              .getOutputStream()
+              .write(
+                  "HTTP/1.1 %s\r\nContent-Length: %d\r\n\r\n%s"
+                      .formatted(status, body.length(), body)
+                      .getBytes(UTF_8));
+        }
+      }
+    } catch (IOException e) {
+      // The connection was closed. The command's exit code shows a failure.
+    }
+  }
+}

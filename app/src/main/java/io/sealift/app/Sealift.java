@@ -1,0 +1,89 @@
+package io.sealift.app;
+
+import io.sealift.app.doctor.DoctorCommand;
+import io.sealift.app.restore.RestoreCommand;
+import io.sealift.app.run.CoordinatorCommand;
+import io.sealift.app.run.KafkaCommand;
+import io.sealift.app.run.RegionAgentCommand;
+import io.sealift.app.setup.InitCertificates;
+import io.sealift.app.setup.InitKafka;
+import io.sealift.app.setup.JoinCommand;
+import io.sealift.app.setup.ServerInit;
+import io.sealift.app.trial.DemoCommand;
+import io.sealift.app.trial.UpCommand;
+import io.sealift.cli.CommandGroup;
+import io.sealift.cli.CommandTree;
+import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.InputStream;
+import java.time.InstantSource;
+import java.util.Map;
+import picocli.CommandLine;
+
+/** The program {@code sealift}. */
+public final class Sealift {
+  private Sealift() {}
+
+  /** Runs one command and ends the process with its exit code. */
+  public static void main(String[] arguments) {
+
+    // TLS clients keep their key store in memory only, so its password needs no protection.
+    System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
+    // JNA would unpack its code into this cache, which may be another user's after sudo -E.
+    if (System.getenv("XDG_CACHE_HOME") != null) {
+      System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
+    }
+    String temporary = System.getProperty("sealift.private.tmpdir");
+    if (temporary != null) {
+      // Java deletes in reverse order, so the files of libraries go first.
+      new File(temporary).deleteOnExit();
+    }
+    // Unlike System.in, this stream can be interrupted while it waits for a pipe.
+    InputStream input = new FileInputStream(FileDescriptor.in);
+    System.exit(programFor(System.getenv(), input, arguments).execute(arguments));
+  }
+
+  /** Creates the program with the commands that these arguments need. */
+  public static CommandLine programFor(
+      Map<String, String> environment, InputStream input, String... arguments) {
+    return commands(environment, input).buildFor(arguments);
+  }
+
+  /** Creates the program with all its commands, for callers in this process. */
+  public static CommandLine program(Map<String, String> environment, InputStream input) {
+    return commands(environment, input).build();
+  }
+
+  private static CommandTree commands(Map<String, String> environment, InputStream input) {
+    return new CommandTree(environment, input, program -> addSiteCommands(program, input));
+  }
+
+  /** Adds the commands that set up, run and restore sites. */
+  private static void addSiteCommands(CommandGroup program, InputStream input) {
+    program.add("up", UpCommand::new);
+    program.add("demo", () -> new DemoCommand(given -> program(given, input)));
+    program.add("server", Sealift::server);
+    program.add("join", JoinCommand::new);
+    program.add("init", Sealift::init);
+    program.add("coordinator", CoordinatorCommand::new);
+    program.add("region-agent", RegionAgentCommand::new);
+    program.add("kafka", KafkaCommand::new);
+
+    program.add("doctor", DoctorCommand::new);
+    program.add("restore", RestoreCommand::new);
+  }
+
+  private static CommandGroup server() {
+    CommandGroup server = new CommandGroup("server", "Set up the first site of a cluster.");
+    server.add("init", ServerInit::new);
+    return server;
+  }
+
+  private static CommandGroup init() {
+    CommandGroup init = new CommandGroup("init", "Create certificates and Kafka topics.");
+    init.add("certificates", () -> new InitCertificates(InstantSource.system()));
+    init.add("kafka", InitKafka::new);
+    return init;
+  }
+}

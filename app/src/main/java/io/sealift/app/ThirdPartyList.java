@@ -1,0 +1,84 @@
+package io.sealift.app;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The content of {@code THIRD-PARTY.txt}, which is the only source of the licences we state. */
+record ThirdPartyList(List<Component> components, List<String> licencesWithText) {
+  static final String RUNTIME = "OpenJDK";
+
+  /**
+   * One paragraph of the list.
+   *
+   * @param name the Maven group of the jars
+   * @param parts other projects' code in the jars, and all native code
+   */
+  record Component(String name, List<String> jars, String licence, List<Part> parts) {
+    Stream<String> licences() {
+      return Stream.concat(Stream.of(licence), parts.stream().map(Part::licence));
+    }
+
+    List<Part> partsOf(String jar) {
+      return parts.stream().filter(part -> part.jar().equals(jar)).toList();
+    }
+  }
+
+  /** Code inside a jar, of which Maven knows nothing. */
+  record Part(String jar, String name, String licence, boolean isNative) {
+    private static final Pattern FORM = Pattern.compile("(.+?) in (\\S+), under ([^;]+)(;.*)?");
+
+    static Part parse(String line, boolean isNative) {
+      Matcher part = FORM.matcher(line);
+      if (!part.matches()) {
+        throw new IllegalArgumentException("expected NAME in JAR, under LICENCE: " + line);
+      }
+      return new Part(part.group(2), part.group(1), part.group(3), isNative);
+    }
+  }
+
+  static ThirdPartyList parse(String text) {
+    return new ThirdPartyList(
+        Stream.of(text.split("\n\n"))
+            .filter(paragraph -> paragraph.startsWith("Component:"))
+            .map(ThirdPartyList::entry)
+            .toList(),
+        values(text, "Text of"));
+  }
+
+  Optional<Component> find(String group, String jar) {
+    return components.stream()
+        .filter(entry -> entry.name().equals(group) && entry.jars().contains(jar))
+        .findFirst();
+  }
+
+  Component runtime() {
+    return components.stream()
+        .filter(entry -> entry.name().equals(RUNTIME))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Component entry(String paragraph) {
+    List<Part> parts = new ArrayList<>();
+    values(paragraph, "Contains").forEach(line -> parts.add(Part.parse(line, false)));
+    values(paragraph, "Native").forEach(line -> parts.add(Part.parse(line, true)));
+    return new Component(
+        values(paragraph, "Component").get(0),
+        values(paragraph, "Jars").stream().flatMap(line -> Stream.of(line.split(" "))).toList(),
+        String.join(" AND ", values(paragraph, "Licence")),
+        parts);
+  }
+
+  /** An indented line continues the one before it. */
+  private static List<String> values(String text, String field) {
+    return text.replaceAll("\n +", " ")
+        .lines()
+        .filter(line -> line.startsWith(field + ":"))
+        .map(line -> line.substring(field.length() + 1).strip())
+        .toList();
+  }
+}

@@ -1,0 +1,84 @@
+package io.sealift.app.broker;
+
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.telemetry.LogFormat;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.tls.OwnCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of a site's Kafka broker.
+ *
+ * @param certificate the directory of the broker's certificate, which is that of a super user
+ */
+public record BrokerConfig(
+    String host, int port, Optional<Integer> localPort, Path data, Path certificate) {
+  public static final ConfigKey<String> HOST =
+      ConfigKey.required(
+          "broker.host",
+          ConfigType.TEXT,
+          "Host name of the broker, for coordinators and agents. Its certificate contains this"
+              + " name.");
+  public static final ConfigKey<Integer> PORT =
+      ConfigKey.withDefault(
+          "broker.port", ConfigType.integer(1, 65_535), "9092", "Port of the broker.");
+  public static final ConfigKey<Integer> LOCAL_PORT =
+      ConfigKey.optional(
+          "broker.local-port",
+          ConfigType.integer(1, 65_535),
+          "A second port, on `localhost`. With it, the roles of this machine need neither"
+              + " `broker.host` nor the router. `sealift server init` chooses a free one.");
+  private static final ConfigKey<Path> DATA =
+      ConfigKey.required(
+          "broker.data-directory", ConfigType.PATH, "Directory for the broker's data.");
+  private static final ConfigKey<Path> CERTIFICATE =
+      ConfigKey.required(
+          "broker.certificate-directory",
+          ConfigType.PATH,
+          "Directory `broker-1` that `sealift init certificates` created.");
+
+  public static final List<ConfigKey<?>> KEYS =
+      List.of(HOST, PORT, LOCAL_PORT, DATA, CERTIFICATE, LogFormat.SETTING);
+
+  public static BrokerConfig of(ConfigValues values) {
+    return new BrokerConfig(
+        values.get(HOST),
+        values.get(PORT),
+        values.find(LOCAL_PORT),
+        values.get(DATA),
+        values.get(CERTIFICATE));
+  }
+
+  public BrokerConfig onPort(int other) {
+    return new BrokerConfig(host, other, localPort, data, certificate);
+  }
+
+  public EmbeddedKafka start() throws IOException, CommandFailure {
+    Path keyStore = readable(certificate.resolve(RoleCertificate.BOTH));
+    Path authorities = readable(certificate.resolve(RoleCertificate.AUTHORITIES));
+    OwnCertificate unused = OwnCertificate.open(keyStore, Instant.now());
+    return EmbeddedKafka.reachable(
+        data, host, port, localPort, new CertificateSecurity(keyStore, authorities));
+  }
+
+  // Without this check, Kafka's log would hide the reason among hundreds of lines.
+  private static Path readable(Path file) throws CommandFailure {
+    if (!Files.isReadable(file)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          ("%s: cannot read %s; 'sealift init certificates' creates it, and this user must be able"
+                  + " to read it")
+              .formatted(CERTIFICATE.name(), file));
+    }
+    return file;
+  }
+}

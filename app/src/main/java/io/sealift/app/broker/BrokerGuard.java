@@ -1,0 +1,210 @@
+package io.sealift.app.broker;
+
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.server.HandshakeBudget;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.memory.MemoryPool;
+import org.apache.kafka.common.memory.SimpleMemoryPool;
+import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.network.KafkaChannel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the broker's memory and work for strangers, and for each site. An account's producer
+ * counts as a site. Kafka's own limits are the same for all clients, so an attacker who reaches
+ * them locks everybody out. Thread-safe.
+ */
+final class BrokerGuard {
+  /** The time for a site's budget. A handshake may take between one and two periods. */
+  static final int PERIOD_SECONDS = 10;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(BrokerGuard.class);
+
+  /** Each takes up to 100 KiB. */
+  private static final int MAX_HANDSHAKES = 512;
+
+  /** New connections in a period. */
+  private static final int USER_STARTS = 500;
+
+  private static final int STRANGER_STARTS = 30;
+  private static final int ALL_STRANGER_STARTS = 150;
+
+  /** An agent has about 11. */
+  private static final int SITE_CONNECTIONS = 200;
+
+  /** Kafka's write quota keeps honest agents far below this, but reconnecting evades the quota. */
+  private static final int SITE_BYTES = 4 << 20;
+
+  /** For a site without access rules: enough to learn from Kafka that it has no access. */
+  private static final int REFUSED_SITE_BYTES = 256 << 10;
+
+  /** What each request counts beyond its size. */
+  private static final int REQUEST_BYTES = 256;
+
+  private final KnownAddresses known;
+  private Predicate<String> hasRules = user -> false;
+  // The oldest first. A connection is a handshake until its first request.
+  private final List<Connection> handshakes = new ArrayList<>();
+  private final Map<String, Site> sites = new ConcurrentHashMap<>();
+
+  private HandshakeBudget starts = newBudget();
+
+  private static final class Site {
+    final List<Connection> connections = new ArrayList<>();
+    final SiteRequests requests;
+    boolean isAllowed;
+    volatile boolean isOverBudget;
+    long spent;
+
+    Site(String user) {
+      requests = Principals.isOfAccessKey(user) ? SiteRequests.ofProducer() : new SiteRequests();
+    }
+
+    /** Kafka closes the connection after the exception. */
+    void require(boolean isWithinLimits) {
+      if (!isWithinLimits) {
+        isOverBudget = true;
+        throw new InvalidReceiveException("the site sends too much");
+      }
+    }
+  }
+
+  /** Kafka asks it for the memory of each request, as soon as the size has arrived. */
+  private final class Connection extends SimpleMemoryPool {
+    final SelectionKey key;
+    final String address;
+    String user = "";
+    boolean isOld;
+    int lastRequest;
+
+    Connection(SelectionKey key) {
+      super(1, 1, false, null);
+      this.key = key;
+      this.address = ((SocketChannel) key.channel()).socket().getInetAddress().getHostAddress();
+    }
+
+    @Override
+    public ByteBuffer tryAllocate(int size) {
+      admit(this, size);
+      return ByteBuffer.allocate(size);
+    }
+  }
+
+  BrokerGuard(KnownAddresses known) {
+    this.known = known;
+  }
+
+  /** Each start of the broker loads its access rules again. */
+  synchronized void follow(Predicate<String> rules) {
+    hasRules = rules;
+  }
+
+  /** If there are too many handshakes, the address with the most loses its oldest. */
+  synchronized MemoryPool opened(SelectionKey key) {
+    Connection fresh = new Connection(key);
+    Optional<String> user = known.userOf(fresh.address);
+    if (!starts.admits(user.orElse(fresh.address), user.isPresent())) {
+      cut(key);
+    } else if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
+      Map<String, Integer> loads = new HashMap<>();
+      handshakes.forEach(each -> loads.merge(each.address, 1, Integer::sum));
+      Connection loser =
+          Collections.max(handshakes, Comparator.comparing(each -> loads.get(each.address)));
+      handshakes.remove(loser);
+      cut(loser.key);
+    }
+    return fresh;
+  }
+
+  private static HandshakeBudget newBudget() {
+    return new HandshakeBudget(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
+  }
+
+  private static boolean isFull(List<Connection> connections, Connection added, int most) {
+    connections.removeIf(each -> !each.key.isValid());
+    connections.add(added);
+    return connections.size() > most;
+  }
+
+  private synchronized void admit(Connection connection, int size) {
+    if (connection.user.isEmpty()) {
+      authenticated(connection);
+    }
+    @Nullable Site site = sites.get(connection.user);
+    if (site != null) {
+      connection.lastRequest = size;
+      site.spent += size + REQUEST_BYTES;
+      site.isAllowed = site.isAllowed || hasRules.test(connection.user);
+      site.require(site.spent <= (site.isAllowed ? SITE_BYTES : REFUSED_SITE_BYTES));
+    }
+  }
+
+  /** Checks a complete request, before Kafka parses it. Only that site waits meanwhile. */
+  void received(KafkaChannel channel, ByteBuffer request) {
+    @Nullable Site site = sites.get(channel.principal().getName());
+    if (site != null) {
+      synchronized (site) {
+        site.require(site.requests.allows(channel, request));
+      }
+    }
+  }
+
+  private void authenticated(Connection connection) {
+    connection.user = ((KafkaChannel) connection.key.attachment()).principal().getName();
+    handshakes.remove(connection);
+    known.add(connection.address, connection.user);
+    if (connection.user.startsWith(Principals.AGENTS)
+        || Principals.isOfAccessKey(connection.user)) {
+      Site site = sites.computeIfAbsent(connection.user, Site::new);
+      if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
+        // Kafka notices a cut only when it has answered, so a connection counts until it is gone.
+        site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
+        cut(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
+      }
+    }
+  }
+
+  /** Starts the next period. Cuts slow handshakes, and the connections of removed sites. */
+  synchronized void nextPeriod() {
+    handshakes.stream().filter(each -> each.isOld).forEach(each -> cut(each.key));
+    handshakes.forEach(each -> each.isOld = true);
+    starts = newBudget();
+    sites.forEach(this::nextPeriod);
+    known.save();
+  }
+
+  private void nextPeriod(String user, Site site) {
+    if (site.isOverBudget) {
+      LOGGER.atWarn().addKeyValue("subject", user).log("a site sends too much to kafka");
+    }
+    site.isOverBudget = false;
+    site.isAllowed = hasRules.test(user);
+    site.connections.removeIf(each -> !each.key.isValid());
+    site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> cut(each.key));
+    // A request that never arrives completely keeps its memory, so it counts again.
+    site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
+  }
+
+  /** Kafka then finds the connection ended, and frees it. After a close, it would not notice. */
+  static void cut(SelectionKey key) {
+    try {
+      ((SocketChannel) key.channel()).shutdownInput().shutdownOutput();
+    } catch (IOException e) {
+      LOGGER.atDebug().addKeyValue("reason", e.toString()).log("connection has ended already");
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.sealift.app.broker;
+
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.model.release.ReleaseNumber;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.DiskReserve;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/** The storage of the embedded broker: the folder {@code data/} in its directory. */
+final class BrokerStorage {
+  /**
+   * If there is no room for index files when Kafka starts, it considers its records damaged and
+   * deletes them.
+   */
+  private static final long START_BYTES = 64 << 20;
+
+  /**
+   * Sets {@code metadata.version} and Kafka's other features. It does not follow the library,
+   * because the release before could then not start on new storage. Decision 36 says when it rises.
+   */
+  static final MetadataVersion LEVEL = MetadataVersion.IBP_4_4_IV2;
+
+  private static final long RECOVERY_BYTES = 8 << 20;
+
+  private static final String DATA = "data";
+  private static final String CLEAN_STOP = ".kafka_cleanshutdown";
+  private static final String CHECKPOINTS = ".*(checkpoint|quorum-state|cleanshutdown)";
+  private static final String FORMATTED = "meta.properties";
+
+  private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
+
+  /** An empty file, which no power cut can damage. */
+  private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
+
+  private final Path data;
+  private final DiskReserve roomToStart;
+  private final DiskReserve roomToRecover;
+
+  private BrokerStorage(Path directory) throws IOException {
+    this.data = directory.resolve(DATA);
+    this.roomToStart = new DiskReserve(directory, START_BYTES);
+    this.roomToRecover = new DiskReserve(directory, RECOVERY_BYTES);
+  }
+
+  /**
+   * Opens the storage. New storage is formatted first.
+   *
+   * @throws IOException also if the disk is too full for a start
+   */
+  static BrokerStorage open(Path directory) throws IOException {
+    requireCurrentFormat(directory);
+    Directories.create(directory);
+    BrokerStorage storage = new BrokerStorage(directory);
+    Optional<String> shortage = storage.shortage();
+    if (shortage.isPresent()) {
+      throw new IOException(
+          "kafka cannot start: %s; free some space and start again, no data is lost"
+              .formatted(shortage.get()));
+    }
+    if (!Files.exists(storage.data.resolve(FORMATTED))) {
+      storage.format(directory.resolve("data.new"));
+    }
+    storage.deleteZeroedCheckpoints();
+    return storage;
+  }
+
+  /** Kafka cannot read a checkpoint that a power cut has zeroed, but rebuilds a missing one. */
+  private void deleteZeroedCheckpoints() throws IOException {
+    List<Path> zeroed = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(data)) {
+      for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        // Only the snapshots of Kafka's metadata are binary, and have some zeros when intact.
+        if (file.toString().endsWith(".checkpoint") ? text.matches("\0*") : text.contains("\0")) {
+          zeroed.add(file);
+        }
+      }
+    }
+    // Nothing is deleted earlier, because distrust() deletes one of the files that are read.
+    for (Path file : zeroed) {
+      distrust();
+      Files.deleteIfExists(file);
+    }
+  }
+
+  /** Refuses the storage of an older cluster, because a start of Kafka would change its files. */
+  static void requireCurrentFormat(Path directory) throws IOException {
+    for (String name :
+        Objects.requireNonNullElse(directory.resolve(DATA).toFile().list(), new String[0])) {
+      Matcher mark = FORMAT_MARK.matcher(name);
+      if (mark.matches()) {
+        String subject = "the cluster in " + directory;
+        Optional<ReleaseNumber> needed =
+            ReleaseNumber.parse(mark.group(2))
+                .filter(release -> release.isNewerThan(ProgramRelease.CURRENT.version()));
+        if (needed.isPresent()) {
+          throw new DataFormat.OtherFormatException(subject, new NewerReleaseException(needed));
+        }
+        DataFormat.require(subject, Integer.parseInt(mark.group(1)));
+      }
+    }
+  }
+
+  /** Formats the storage. A power cut leaves either all of the format or nothing. */
+  private void format(Path fresh) throws IOException {
+    Directories.delete(fresh);
+    format(Files.createDirectory(fresh).toString());
+    Files.createFile(fresh.resolve(CURRENT_FORMAT));
+    Directories.syncAll(fresh);
+    Files.move(fresh, data, StandardCopyOption.ATOMIC_MOVE);
+    Directories.sync(data.resolveSibling(""));
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // The formatter declares no narrower type.
+  private static void format(String directory) throws IOException {
+    Formatter formatter =
+        new Formatter()
+            .setPrintStream(
+                new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
+            .setClusterId(Uuid.randomUuid().toString())
+            .setNodeId(BrokerSettings.NODE_ID)
+            .setControllerListenerName(BrokerSettings.CONTROLLER_LISTENER)
+            .setMetadataLogDirectory(directory)
+            .addDirectory(directory)
+            .setReleaseVersion(LEVEL)
+            .setUnstableFeatureVersionsEnabled(false);
+    try {
+      formatter.run();
+    } catch (IOException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IOException("cannot format the storage: " + e.getMessage(), e);
+    }
+  }
+
+  Path data() {
+    return data;
+  }
+
+  /** The reason if there is not enough space for a start. */
+  Optional<String> shortage() {
+    return roomToStart.shortage();
+  }
+
+  /** The reason if a running start must be stopped. */
+  Optional<String> shortageInRecovery() {
+    return roomToRecover.shortage();
+  }
+
+  /** Makes the next start check all records, as after a crash. */
+  void distrust() throws IOException {
+    Files.deleteIfExists(data.resolve(CLEAN_STOP));
+  }
+
+  static void setAside(Path directory) throws IOException {
+    requireCurrentFormat(directory);
+    if (Files.exists(directory.resolve(DATA))) {
+      Files.move(
+          directory.resolve(DATA),
+          directory.resolve(DATA + ".replaced-" + System.currentTimeMillis()));
+    }
+  }
+}

@@ -1,0 +1,274 @@
+package io.sealift.app.broker;
+
+import io.sealift.net.server.OwnSockets;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A real Kafka broker in this process, both KRaft broker and controller. It keeps all data in one
+ * directory, and a restart finds it there, also after {@code kill -9}. If its disk is full, it
+ * stops, and starts again when there is space. Two processes cannot use one directory, because
+ * Kafka's lock file prevents it.
+ */
+public final class EmbeddedKafka implements AutoCloseable {
+  /** The broker's limits for share groups allow this many regions. */
+  public static final int MAX_REGIONS = 32;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedKafka.class);
+  private static final String PORT_FILE = "port";
+  private static final long LOOK_FOR_ROOM_MILLIS = 500;
+  private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  // A disk may be full for a moment only. Repeated failures have another cause.
+  private static final int MAX_FAILURES = 5;
+  private static final Duration SETTLED = Duration.ofMinutes(1);
+
+  /** The version of all record batches since Kafka 0.11. */
+  private static final byte RECORD_FORMAT = 2;
+
+  private final BrokerStorage storage;
+  private final BrokerGuard connections;
+  private final Map<String, String> settings;
+  private final String host;
+  private final int port;
+  private final Runnable onFailure = this::failed;
+  private final ScheduledExecutorService keeper =
+      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "kafka-keeper"));
+  private volatile boolean starting;
+
+  // Used by the constructor, and afterwards only by the keeper's thread.
+  private @Nullable KafkaRaftServer server;
+  private long startedAt;
+  private int failures;
+
+  /**
+   * Starts a broker for clients on this machine. Creates its storage if the directory is new.
+   *
+   * @param port 0 for the last port if it is free, otherwise any free port
+   */
+  public EmbeddedKafka(Path directory, int port) {
+    this(directory, BrokerSettings.LOOPBACK, port, Optional.empty(), Optional.empty());
+  }
+
+  private EmbeddedKafka(
+      Path directory,
+      String host,
+      int port,
+      Optional<Integer> localPort,
+      Optional<CertificateSecurity> security) {
+    this.host = host;
+    try {
+      this.storage = BrokerStorage.open(directory);
+      this.connections = new BrokerGuard(new KnownAddresses(directory.resolve("known-addresses")));
+      this.port = port == 0 ? FreePort.remembered(directory.resolve(PORT_FILE)) : port;
+      this.settings =
+          BrokerSettings.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
+    }
+    security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
+    localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
+    KafkaExit.tell(onFailure);
+    start();
+    int period = BrokerGuard.PERIOD_SECONDS;
+    var unused =
+        keeper.scheduleWithFixedDelay(vital(connections::nextPeriod), 1, period, TimeUnit.SECONDS);
+  }
+
+  /**
+   * Starts a broker for clients on all machines.
+   *
+   * @param host the name under which clients reach this machine; 127.0.0.1 admits no other machine
+   * @throws IOException with the reason, if the broker does not start
+   */
+  public static EmbeddedKafka reachable(
+      Path directory,
+      String host,
+      int port,
+      Optional<Integer> localPort,
+      CertificateSecurity security)
+      throws IOException {
+    try {
+      return new EmbeddedKafka(directory, host, port, localPort, Optional.of(security));
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    } catch (KafkaException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Renames the records of a stopped broker, so that it starts empty. They may be too damaged for a
+   * start.
+   */
+  public static void setAside(Path directory) throws IOException {
+    BrokerStorage.setAside(directory);
+  }
+
+  /**
+   * Loads the libraries that a broker would load later: for its sockets, and for each compression.
+   */
+  public static void loadNativeCode() {
+    OwnSockets.loadNativeCode();
+    for (String kind : List.of("lz4", "snappy", "zstd")) {
+      try (OutputStream output =
+          Compression.of(kind)
+              .build()
+              .wrapForOutput(new ByteBufferOutputStream(1), RECORD_FORMAT)) {
+        output.write(0);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** The value of {@code bootstrap.servers} for clients. */
+  public String bootstrapServers() {
+    return host + ":" + port;
+  }
+
+  private void start() {
+    starting = true;
+    Thread guard = new Thread(this::guardStart, "kafka-start");
+    guard.setDaemon(true);
+    guard.start();
+    try {
+      KafkaRaftServer fresh =
+          new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime(storage.data()));
+      fresh.startup();
+      server = fresh;
+      OwnSockets.limitPackets(port);
+      KafkaSockets.install(fresh, connections);
+      startedAt = System.nanoTime();
+    } finally {
+      starting = false;
+    }
+  }
+
+  /**
+   * Ends the process if the disk becomes full during a start. Otherwise Kafka would consider its
+   * records damaged and delete them. Ending the process does no harm.
+   */
+  private void guardStart() {
+    while (starting) {
+      storage.shortageInRecovery().ifPresent(EmbeddedKafka::end);
+      LockSupport.parkNanos(GUARD_NANOS);
+    }
+  }
+
+  /** Called on one of Kafka's threads when the broker cannot continue. */
+  private void failed() {
+    if (starting) {
+      end(storage.shortage().orElse("it failed while it started"));
+    }
+    keeper.execute(vital(this::rest));
+  }
+
+  private void rest() {
+    if (server == null) {
+      return;
+    }
+    Optional<String> shortage = storage.shortage();
+    boolean settled = System.nanoTime() - startedAt > SETTLED.toNanos();
+    failures = settled || shortage.isPresent() ? 0 : failures + 1;
+    if (failures > MAX_FAILURES) {
+      end("it fails repeatedly, although its disk has free space");
+    }
+    LOGGER
+        .atError()
+        .addKeyValue("reason", shortage.orElse("its disk failed"))
+        .log("kafka has stopped until its disk has free space");
+    // Kafka would wait five minutes for its controller, which may have failed, too. This is the
+    // first wait when it stops, and an interrupt ends it.
+    Thread.currentThread().interrupt();
+    stop();
+    if (Thread.interrupted()) {
+      LOGGER.atDebug().log("kafka stopped without a wait");
+    }
+    restart();
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
+  private void restart() {
+    if (storage.shortage().isPresent()) {
+      ScheduledFuture<?> unused =
+          keeper.schedule(vital(this::restart), LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+      return;
+    }
+    try {
+      storage.distrust();
+      start();
+      LOGGER.atWarn().log("kafka has started again");
+    } catch (IOException | RuntimeException e) {
+      end("it does not start again: " + e.getMessage());
+    }
+  }
+
+  private void stop() {
+    KafkaRaftServer stopping = server;
+    server = null;
+    if (stopping != null) {
+      stopping.shutdown();
+      stopping.awaitShutdown();
+    }
+  }
+
+  /** The keeper would swallow a failure, and the process would live on without a working broker. */
+  @SuppressWarnings("checkstyle:IllegalCatch")
+  private static Runnable vital(Runnable work) {
+    return () -> {
+      try {
+        work.run();
+      } catch (RuntimeException | Error e) {
+        end(e.toString());
+      }
+    };
+  }
+
+  /** Ends the process, as Kafka would, but logs the reason. */
+  private static void end(String reason) {
+    LOGGER.atError().addKeyValue("reason", reason).log("kafka ends this process");
+    Runtime.getRuntime().halt(1);
+  }
+
+  /** Stops the broker. Everything that it accepted is on disk afterwards. */
+  @Override
+  public void close() {
+    KafkaExit.forget(onFailure);
+    Future<?> stopped =
+        keeper.submit(
+            () -> {
+              stop();
+              // This also cancels the restart of a broker that waits for space.
+              keeper.shutdownNow();
+            });
+    try {
+      stopped.get();
+    } catch (ExecutionException e) {
+      throw new KafkaException("cannot stop kafka: " + e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.sealift.app.broker;
+
+import io.sealift.runtime.file.AtomicFile;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Ports on the loopback address that stay the same after a restart. */
+public final class FreePort {
+  // These ports are below the ones that Linux, macOS and Windows use for outgoing connections. Such
+  // a connection could take the port after this check and before the server starts.
+  private static final int FIRST = 20_000;
+  private static final int LAST = 32_000;
+  private static final int MAX_TRIES = 100;
+
+  private FreePort() {}
+
+  /**
+   * Returns any free port that no outgoing connection will use. For a minute, no other call returns
+   * it, also in another process. The server must bind with {@code SO_REUSEADDR}, as Java does.
+   */
+  public static int any() throws IOException {
+    for (int tries = 1; ; tries++) {
+      int port = ThreadLocalRandom.current().nextInt(FIRST, LAST);
+      try {
+        reserve(port);
+        return port;
+      } catch (BindException e) {
+        if (tries == MAX_TRIES) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Leaves a closed connection on the port. Linux then refuses binds without {@code SO_REUSEADDR}.
+   */
+  @SuppressWarnings("try") // The client only has to be open.
+  static void reserve(int port) throws IOException {
+    try (ServerSocket server = bound(port, false)) {
+      server.setReuseAddress(true);
+      try (Socket client = new Socket(server.getInetAddress(), port)) {
+        // The side that closes first keeps the connection in TIME_WAIT.
+        server.accept().close();
+      }
+    }
+  }
+
+  /** Returns any free port but this one, which nothing listens on yet. */
+  public static int anyBut(int chosen) throws IOException {
+    int port = any();
+    while (port == chosen) {
+      port = any();
+    }
+    return port;
+  }
+
+  /** Returns the port if it is free, otherwise any free port. 0 means any port. */
+  public static int keep(int port) throws IOException {
+    try (ServerSocket socket = bound(port, true)) {
+      return port == 0 ? any() : socket.getLocalPort();
+    } catch (BindException e) {
+      return any();
+    }
+  }
+
+  /** Like {@link #keep}, for the port in a file. Writes the result into the file. */
+  static int remembered(Path file) throws IOException {
+    String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    int port = keep(parse(last));
+    if (port != parse(last)) {
+      AtomicFile.writePrivate(file, Integer.toString(port));
+    }
+    return port;
+  }
+
+  /** Returns 0 if the text is no port. */
+  public static int parse(String text) {
+    return text.matches("[0-9]{1,5}") && Integer.parseInt(text) < (1 << 16)
+        ? Integer.parseInt(text)
+        : 0;
+  }
+
+  /** Refuses a port that a user chose, if no server can listen there. */
+  public static void require(int port) throws IOException {
+    try {
+      bound(port, true).close();
+    } catch (BindException e) {
+      throw new IOException(
+          "cannot listen on port %d: %s; choose another with --port"
+              .formatted(port, e.getMessage()),
+          e);
+    }
+  }
+
+  private static ServerSocket bound(int port, boolean reuse) throws IOException {
+    ServerSocket socket = new ServerSocket();
+    try {
+      socket.setReuseAddress(reuse);
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e;
+    }
+  }
+
+  /** Whether a server could listen on this port now. */
+  public static boolean isFree(int port) throws IOException {
+    try (ServerSocket socket = new ServerSocket(port)) {
+      return socket.isBound();
+    } catch (BindException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.sealift.app.doctor;
+
+import io.sealift.agent.diagnosis.AgentNotes;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.cli.help.VersionCommand;
+import io.sealift.model.AgentId;
+import io.sealift.net.dial.MachineAddresses;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.operations.doctor.Redaction;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.privilege.ActingUser;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The text of {@code doctor --report}. It copies no file, and all of it passes the redaction.
+ * Confined to one thread.
+ */
+final class BugReport {
+  /** Other free text may be a secret, as a command that prints a password. */
+  private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
+
+  private final Redaction redaction = new Redaction();
+  private final Map<String, List<String>> sections = new LinkedHashMap<>();
+
+  Redaction redaction() {
+    return redaction;
+  }
+
+  /** A line that is no setting may be a pasted secret, which the error about it would repeat. */
+  void learn(Properties settings) {
+    redaction.learn(settings);
+    settings.stringPropertyNames().stream()
+        .filter(name -> !name.matches("[a-z0-9]+(\\.[a-z0-9-]+)+|regions"))
+        .forEach(redaction::learn);
+  }
+
+  /** Shows the values of declared settings, and only the names of all others. */
+  void addSettings(String source, List<ConfigKey<?>> keys, ConfigValues values) {
+    List<String> lines = new ArrayList<>();
+    for (ConfigKey<?> key : keys) {
+      boolean isShown =
+          !key.type().equals(ConfigType.TEXT) || SHOWN_TEXTS.matcher(key.name()).matches();
+      values
+          .find(key)
+          .ifPresent(value -> lines.add(key.name() + " = " + (isShown ? value : Redaction.HIDDEN)));
+    }
+    values.open().keySet().stream()
+        .sorted()
+        .forEach(
+            name ->
+                lines.add(KafkaSettings.CLIENT_KEYS.prefix() + name + " = " + Redaction.HIDDEN));
+    sections.put("Settings in " + source, lines);
+  }
+
+  void addNotes(AgentId agent, AgentNotes notes) {
+    sections.put(
+        "Absences of " + agent,
+        notes.absences().stream()
+            .map(
+                away ->
+                    "%s to %s: %s%s"
+                        .formatted(
+                            away.from(),
+                            away.until(),
+                            away.cause().words(),
+                            away.detail().map(text -> ": " + text.text()).orElse("")))
+            .toList());
+    sections.put("Log of " + agent, notes.log().stream().map(Quotation::text).toList());
+  }
+
+  /** Collects the facts of the system, and returns the whole report. */
+  String text(List<String> checks, Map<String, String> environment, Optional<TrialLayout> trial) {
+    Map<String, List<String>> all = new LinkedHashMap<>();
+    all.put(
+        "Sealift " + VersionCommand.version(),
+        List.of(
+            "written at " + Instant.now(),
+            "Java " + Runtime.version(),
+            SystemTools.output("uname", "-srm"),
+            SystemTools.output(
+                "grep",
+                "-hE",
+                "^(PRETTY_NAME|MemTotal|MemAvailable)",
+                "/etc/os-release",
+                "/proc/meminfo"),
+            SystemTools.output("getconf", "GNU_LIBC_VERSION"),
+            Runtime.getRuntime().availableProcessors() + " processors",
+            ActingUser.isRoot() ? "as root" : "not as root"));
+    all.put("Checks", checks);
+    all.put(
+        "Variables that are set",
+        environment.keySet().stream()
+            .filter(name -> name.matches("(?i)(SEALIFT|AWS|SSL_CERT)_.*|.*_PROXY"))
+            .sorted()
+            .toList());
+    all.put(
+        "Addresses and routes",
+        List.of(
+            String.join(" ", MachineAddresses.list()),
+            SystemTools.output("ip", "address"),
+            SystemTools.output("ip", "route")));
+    all.putAll(sections);
+    trial.ifPresent(
+        own ->
+            all.put(
+                "Log of the trial",
+                List.of(
+                    SystemTools.output(
+                        "tail", "-n", "200", own.logs().resolve("sealift.log").toString()))));
+    if (SystemTools.hasSystemd()) {
+      all.put(
+          "Units",
+          List.of(
+              SystemTools.output(
+                  "systemctl", "list-units", "--all", "--plain", "--no-legend", "sealift*")));
+      Stream.concat(
+              Stream.of(Role.values()).map(Role::service),
+              Stream.of("sealift-serve", "sealift-follow@*"))
+          .forEach(
+              unit ->
+                  all.put(
+                      "Log of " + unit,
+                      List.of(
+                          SystemTools.output(
+                              "journalctl", "-q", "-o", "short-iso", "-n", "200", "-u", unit))));
+    }
+    StringBuilder text = new StringBuilder();
+    all.forEach(
+        (title, lines) ->
+            text.append(
+                redaction.of("## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
+    return text.toString()
+        .lines()
+        .map(line -> ForeignText.printable(line.replace('\t', ' ')))
+        .collect(Collectors.joining("\n"));
+  }
+}

@@ -1,0 +1,182 @@
+package io.sealift.app.doctor;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.RestFailure;
+import io.sealift.client.site.SavedSites;
+import io.sealift.client.site.Site;
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.PathCheck;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.Way;
+import io.sealift.net.http.WebRequest;
+import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.NetworkChecks;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.SitesJson;
+import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.view.HostApi;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Checks one login: the API, the access key, and the agents that it may use.
+ *
+ * @param followed the region that this login must reach, if that is known
+ */
+record LoginChecks(
+    ClientSettings settings, Map<String, String> environment, Optional<RegionId> followed) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  List<CheckResult> run() throws IOException, InterruptedException {
+    ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
+    Map<RegionId, List<SiteAgentJson>> sites = new TreeMap<>();
+    new SavedSites(client, environment)
+        .known()
+        .ifPresent(known -> known.sites().forEach(site -> sites.put(site.region(), site.agents())));
+    List<CheckResult> results = new ArrayList<>(api(client.server()));
+
+    String key = "access key " + settings.accessKey().id();
+    if (results.stream().anyMatch(CheckResult::hasFailed)) {
+      results.add(CheckResult.notChecked("login", key));
+    } else {
+      try {
+        SitesJson answer = client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_SITES);
+        sites.clear();
+        answer.sites().forEach(site -> sites.put(site.region(), site.agents()));
+        results.add(
+            CheckResult.ok(
+                "login", "%s works for account %s".formatted(key, answer.session().accountId())));
+        results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
+      } catch (IOException e) {
+        results.add(
+            e instanceof RestFailure refusal && refusal.is(Reason.OUT_OF_TIME)
+                ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
+                : CheckResult.failed(
+                    "login",
+                    key + ": " + e.getMessage(),
+                    "check the address and the key, or run: sealift login"));
+      }
+    }
+    boolean hasFailed = results.stream().anyMatch(CheckResult::hasFailed);
+    Checklist list = new Checklist();
+    followed.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
+    sites.forEach(
+        (region, ofRegion) ->
+            ofRegion.forEach(
+                agent -> {
+                  boolean isNeeded =
+                      agent.endpoint().host().equals(settings.endpoint().getHost())
+                          ? !hasFailed
+                          : sites.size() == 1;
+                  list.startAll(
+                      "port",
+                      region + " at " + agent.endpoint(),
+                      () -> {
+                        List<CheckResult> lines = site(client, region, agent);
+                        return isNeeded ? lines : optional(lines);
+                      });
+                }));
+    results.addAll(list.results());
+    return results;
+  }
+
+  private List<CheckResult> api(WebRequest.Server server) {
+    Dialer dialer = server.dialer();
+    Way way;
+    try (Dialed dialed =
+        server.trust().isPresent()
+            ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT)
+            : dialer.open(TIMEOUT)) {
+      way = dialed.way();
+    } catch (IOException e) {
+      boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
+      boolean lacksName = String.valueOf(e.getMessage()).contains("No subject alternative");
+      if ((ApiClient.isUntrusted(e) || lacksName) && (hasProxy || !settings.hasAuthorities())) {
+        return List.of(
+            CheckResult.failed(
+                "certificate",
+                "this machine does not trust the certificate at " + dialer.endpoint(),
+                (settings.certificates().isEmpty()
+                        ? "name the cluster's ca.pem in SEALIFT_CA"
+                        : "get a new login if the cluster has a new authority")
+                    + ", and exempt the address from TLS inspection"));
+      }
+      return hasProxy
+          ? List.of(NetworkChecks.refusedByProxy("the API", e))
+          : NetworkChecks.explain(
+                  "the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e)
+              .stream()
+              .map(LoginChecks::withRouter)
+              .toList();
+    }
+    // A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
+    return server.forwarder().isPresent()
+        ? List.of()
+        : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
+  }
+
+  /** A machine cannot know whether it is behind the head office's own router. */
+  private static CheckResult withRouter(CheckResult line) {
+    return line.hasFailed() && line.check().equals("port")
+        ? CheckResult.failed(
+            line.check(),
+            line.text().text(),
+            line.remedy().orElseThrow().text()
+                + ". In the head office's own LAN, the router may forward only from the outside:"
+                + " put the name with the LAN address into /etc/hosts")
+        : line;
+  }
+
+  private List<CheckResult> site(ApiClient client, RegionId region, SiteAgentJson agent)
+      throws InterruptedException {
+    HostApi.Greeting greeting;
+    try {
+      greeting = Site.greet(region, agent, client);
+    } catch (IOException e) {
+      return NetworkChecks.explain(
+          "the control port of " + region,
+          new PathCheck(
+              agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())),
+          e);
+    }
+
+    return NetworkChecks.agent(
+        new NetworkChecks.AgentAddress(
+            region,
+            new AgentPorts(agent.endpoint(), agent.others()),
+            greeting.blockPort(),
+            greeting.certificateSha256()),
+        client.proxies());
+  }
+
+  /**
+   * Most branches are behind NAT. That is a fault only for a machine that imports or reads there.
+   */
+  private static List<CheckResult> optional(List<CheckResult> lines) {
+    boolean isReached =
+        lines.stream()
+            .anyMatch(
+                line -> line.check().equals("port") && line.verdict() == CheckResult.Verdict.OK);
+    return isReached
+        ? lines
+        : lines.stream()
+            .filter(CheckResult::hasFailed)
+            .map(
+                line ->
+                    CheckResult.notChecked(
+                        "port", "needed only to import or read there: " + line.text().text()))
+            .toList();
+  }
+}

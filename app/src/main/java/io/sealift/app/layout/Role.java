@@ -1,0 +1,112 @@
+package io.sealift.app.layout;
+
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigReader;
+import io.sealift.runtime.config.ConfigValues;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The roles that a machine can run as services. */
+public enum Role {
+  KAFKA("kafka", "broker.host"),
+  COORDINATOR("coordinator", "regions"),
+  AGENT("region-agent", "agent.region");
+
+  private final String command;
+
+  /** A setting of this role only. The package's file does not set it. */
+  private final String setting;
+
+  Role(String command, String setting) {
+    this.command = command;
+    this.setting = setting;
+  }
+
+  public String service() {
+    return "sealift-" + command;
+  }
+
+  public Path fileIn(Path directory) {
+    return directory.resolve(command + ".properties");
+  }
+
+  public static List<Path> filesIn(Path directory) {
+    return Stream.of(values()).map(role -> role.fileIn(directory)).toList();
+  }
+
+  /** Returns the roles with their files. */
+  public static Map<Role, Path> configuredIn(Path directory) throws IOException {
+    Map<Role, Path> found = new EnumMap<>(Role.class);
+    for (Role role : values()) {
+      Path file = role.fileIn(directory);
+      if (Files.exists(file) && role.isSetIn(read(file))) {
+        found.put(role, file);
+      }
+    }
+    return found;
+  }
+
+  public static Properties read(Path file) throws IOException {
+    Properties settings = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      settings.load(reader);
+    }
+    return settings;
+  }
+
+  public boolean isSetIn(Properties settings) {
+    return settings.containsKey(setting) || settings.containsKey(setting + ".file");
+  }
+
+  public boolean isSetIn(Map<String, String> environment) {
+    return environment.containsKey(ConfigKey.variable(setting))
+        || environment.containsKey(ConfigKey.variable(setting + ".file"));
+  }
+
+  public String command() {
+    return command;
+  }
+
+  /** All settings of the role. */
+  public List<ConfigKey<?>> keys() {
+    return switch (this) {
+      case KAFKA -> BrokerConfig.KEYS;
+      case COORDINATOR -> CoordinatorSettings.KEYS;
+      case AGENT -> RegionAgentConfig.KEYS;
+    };
+  }
+
+  /** Reads and checks the role's settings. The environment wins over the file. */
+  public ConfigValues settings(Optional<Path> file, Map<String, String> environment)
+      throws ConfigException {
+    return switch (this) {
+      case KAFKA -> ConfigReader.read(BrokerConfig.KEYS, file, environment);
+      case COORDINATOR -> CoordinatorSettings.read(file, environment);
+      case AGENT -> RegionAgentConfig.read(file, environment);
+    };
+  }
+
+  /** Names the file, if there is one, before each problem of its settings. */
+  public static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
+    String prefix = file.map(name -> name + ": ").orElse("");
+    return CommandFailure.usage(
+        cause.problems().stream()
+            .map(problem -> prefix + problem)
+            .collect(Collectors.joining("\n")),
+        cause);
+  }
+}

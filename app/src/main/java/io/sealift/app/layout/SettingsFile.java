@@ -1,0 +1,226 @@
+package io.sealift.app.layout;
+
+import io.sealift.app.broker.FreePort;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.file.Resources;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The settings of one role, while a command changes them. Comments and all other lines stay. A
+ * missing file starts as the one that the package installs. Confined to one thread.
+ */
+public final class SettingsFile {
+  public static final String STORE = "agent.store-directory";
+  public static final String KEY_RING = "agent.key-ring-directory";
+  public static final String REGION = "agent.region";
+  public static final String AGENT_ID = "agent.id";
+  public static final String HOST = "agent.advertised-host";
+  public static final String KAFKA = "kafka.bootstrap-servers";
+
+  private final Role role;
+  private final MachineLayout layout;
+  private final boolean isNew;
+  private String text;
+
+  public SettingsFile(Role role, MachineLayout layout) throws IOException {
+    this.role = role;
+    this.layout = layout;
+    this.text = Files.exists(path()) ? Files.readString(path()) : template();
+    this.isNew = !role.isSetIn(properties());
+  }
+
+  private String template() {
+    Map<String, Path> places =
+        Map.of(
+            MachineLayout.PACKAGE.settings().toString(),
+            layout.settings(),
+            MachineLayout.PACKAGE.data().toString(),
+            layout.data());
+    return Pattern.compile(String.join("|", places.keySet()))
+        .matcher(Resources.text(SettingsFile.class, String.valueOf(path().getFileName())))
+        .replaceAll(
+            place -> Matcher.quoteReplacement(escaped(String.valueOf(places.get(place.group())))));
+  }
+
+  Role role() {
+    return role;
+  }
+
+  Path path() {
+    return role.fileIn(layout.settings());
+  }
+
+  /** Whether the role was not set up when the file was read. */
+  public boolean isNew() {
+    return isNew;
+  }
+
+  private Properties properties() throws IOException {
+    Properties all = new Properties();
+    all.load(new StringReader(text));
+    return all;
+  }
+
+  /** Returns the value of a setting, else its default, else an empty text. */
+  public String get(String name) throws IOException {
+    return properties()
+        .getProperty(name, key(name).flatMap(ConfigKey::defaultText).orElse(""))
+        .strip();
+  }
+
+  /** Empty if the role has no such setting. */
+  public Optional<ConfigKey<?>> key(String name) {
+    return role.keys().stream().filter(key -> key.name().equals(name)).findFirst();
+  }
+
+  /** Replaces the line of the setting, else its example in a comment. Else adds a line. */
+  public void set(String name, Object value) {
+    String line = name + " = " + escaped(value.toString());
+    for (String start : List.of("[ \\t]*", "#")) {
+      Matcher old =
+          Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
+      if (old.find()) {
+        // A file may have the setting twice, and its last line counts.
+        String replacement = Matcher.quoteReplacement(line);
+        text = start.equals("#") ? old.replaceFirst(replacement) : old.replaceAll(replacement);
+        return;
+      }
+    }
+    text = text.stripTrailing() + "\n" + line + "\n";
+  }
+
+  /** Returns the value as a properties file must have it. */
+  public static String escaped(String value) {
+    return value.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r");
+  }
+
+  public void remove(String name) {
+    text = text.replaceAll("(?m)^[ \\t]*" + Pattern.quote(name) + "[ \\t=:].*\\n?", "");
+  }
+
+  /** Returns the {@link StoreAndKeySettings} that the file has, by name. */
+  public Map<String, String> storeAndKeys() throws IOException {
+    Map<String, String> found = new HashMap<>();
+    Properties all = properties();
+    for (ConfigKey<?> key : StoreAndKeySettings.KEYS) {
+      if (all.containsKey(key.name())) {
+        found.put(key.name(), get(key.name()));
+      }
+    }
+    return found;
+  }
+
+  /** The directories that the role writes, except those of certificates. */
+  public List<Path> directories() throws IOException {
+    List<Path> directories = new ArrayList<>();
+    for (String name : properties().stringPropertyNames()) {
+      if (name.matches(".*(data-|store-|key-ring-)directory")) {
+        directories.add(Path.of(get(name)).toAbsolutePath());
+      }
+    }
+    return directories.stream().sorted().toList();
+  }
+
+  /**
+   * The user's directory for backups. Unlike the others, it is never created, and may be missing.
+   */
+  Optional<Path> backupDirectory() throws IOException {
+    return Optional.of(get(CoordinatorSettings.BACKUP_DIRECTORY.name()))
+        .filter(path -> !path.isEmpty())
+        .map(Path::of);
+  }
+
+  /** The names of the settings of the ports that the role listens on. */
+  public List<String> ports() throws IOException {
+    return properties().stringPropertyNames().stream()
+        .filter(name -> name.matches("(?!.*advertised).*[.-]port"))
+        .sorted()
+        .toList();
+  }
+
+  /** Refuses a new role if another program has one of its ports. */
+  public void requireFreePorts() throws IOException, CommandFailure {
+    List<String> problems = new ArrayList<>();
+    for (String name : ports()) {
+      if (isNew && !FreePort.isFree(Integer.parseInt(get(name)))) {
+        problems.add(
+            "port %s is in use: stop its program, or add --set %s=PORT".formatted(get(name), name));
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw CommandFailure.refused(String.join("\n", problems));
+    }
+  }
+
+  /** Refuses what the sandbox of the package's services does not allow. */
+  public void requireAllowed() throws IOException, CommandFailure {
+    if (!layout.isPackage()) {
+      return;
+    }
+    requireVisible(directories());
+    requireVisible(backupDirectory().stream().toList());
+    for (String name : ports()) {
+      int port = Integer.parseInt(get(name));
+      if (port > 0 && port < 1024) {
+        throw CommandFailure.usage(
+            "%s: the services need a port above 1023; forward port %d to it".formatted(name, port));
+      }
+    }
+  }
+
+  /** Refuses paths that the sandbox of the package's services hides. */
+  public void requireVisible(Collection<Path> paths) throws CommandFailure {
+    for (Path path : paths) {
+      if (layout.isPackage()
+          && Stream.of("/home", "/root", "/tmp", "/var/tmp").anyMatch(path::startsWith)) {
+        throw CommandFailure.usage(
+            "the services cannot see %s; use a directory below /srv or /mnt".formatted(path));
+      }
+    }
+  }
+
+  /** Says which agent this is. A machine that is set up again keeps its id. */
+  public void nameAgent(RegionId region, AgentId id) throws IOException {
+    for (Map.Entry<String, String> setting :
+        Map.of(REGION, region.value(), AGENT_ID, id.value()).entrySet()) {
+      if (get(setting.getKey()).isEmpty()) {
+        set(setting.getKey(), setting.getValue());
+      }
+    }
+  }
+
+  /** Reads the saved file as its role does. These settings, by name, win over the file. */
+  public ConfigValues read(Map<String, String> replaced) throws CommandFailure {
+    Map<String, String> environment = new HashMap<>();
+    replaced.forEach((name, value) -> environment.put(ConfigKey.variable(name), value));
+    try {
+      return role.settings(Optional.of(path()), environment);
+    } catch (ConfigException e) {
+      throw Role.invalid(Optional.of(path()), e);
+    }
+  }
+
+  public void save() throws IOException {
+    layout.createDirectories(directories());
+    layout.writeSettings(path(), text);
+  }
+}

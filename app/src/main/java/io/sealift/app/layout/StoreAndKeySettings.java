@@ -1,0 +1,171 @@
+package io.sealift.app.layout;
+
+import io.sealift.agent.KeyConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.kms.vault.VaultKey;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
+import io.sealift.agent.store.s3.BucketConfig;
+import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.model.StoreId;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigReader;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.file.DataFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The valid {@code s3.*} and {@code keys.*} settings of a region. Immutable. */
+public final class StoreAndKeySettings {
+  public static final String URL = BucketConfig.URL.name();
+  static final String CREDENTIALS = BucketConfig.CREDENTIALS.name();
+
+  /** The names of the settings that a region loses when it leaves its bucket. */
+  public static final List<String> OF_BUCKET =
+      BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
+
+  /** All of these settings. */
+  public static final List<ConfigKey<?>> KEYS =
+      Stream.concat(BucketConfig.KEYS.stream(), KeyConfig.KEYS.stream()).toList();
+
+  private final ConfigValues values;
+
+  /** Parses settings by name. Refuses unknown ones, and those that do not fit together. */
+  public StoreAndKeySettings(Map<String, String> texts) throws ConfigException {
+    Map<String, String> variables = new HashMap<>();
+    for (Map.Entry<String, String> text : texts.entrySet()) {
+      variables.put(key(text.getKey()).variable(), text.getValue());
+    }
+    values =
+        ConfigReader.read(
+            KEYS,
+            KafkaSettings.CLIENT_KEYS,
+            List.of(BucketConfig::problems, KeyConfig::problems),
+            Optional.empty(),
+            variables);
+  }
+
+  private static ConfigKey<?> key(String name) throws ConfigException {
+    return KEYS.stream()
+        .filter(key -> key.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new ConfigException(
+                    List.of(
+                        name
+                            + ": is not one of the s3.* and keys.* settings in"
+                            + " docs/reference/configuration.md")));
+  }
+
+  /** The settings that name files, with absolute paths. */
+  public Map<String, Path> files() {
+    Map<String, Path> files = new TreeMap<>();
+    for (ConfigKey<?> key : KEYS) {
+      if (values.find(key).orElse(null) instanceof Path path) {
+        files.put(key.name(), path.toAbsolutePath());
+      }
+    }
+    return files;
+  }
+
+  /** Empty if the store is a directory. */
+  public Optional<BucketSettings> bucket() {
+    return BucketConfig.of(values);
+  }
+
+  /** The settings of a key ring with this directory. */
+  public KeySettings keys(Path directory) {
+    return KeyConfig.of(directory, values);
+  }
+
+  public boolean hasVault() {
+    return keys(Path.of("")).vault().isPresent();
+  }
+
+  /**
+   * Tries the bucket and Vault, if the region has them. Leaves nothing behind, and does not wait
+   * for them.
+   *
+   * @param agents how many agents will run
+   * @throws IOException with one line for the user
+   */
+  public void check(RegionId region, int agents) throws IOException {
+    KeySettings keys = keys(Path.of(""));
+    try {
+      if (keys.vault().isPresent()) {
+        VaultKey.check(keys.vault().get());
+      }
+      if (bucket().isEmpty()) {
+        return;
+      }
+      try (StoreLocation location = RegionAgentSettings.storeLocation(Path.of(""), bucket())) {
+        location.check(AgentId.of(region, 1));
+        StoreMarker.requireEmptyOrOf(location, region);
+        Optional<String> reason =
+            KeyRingPlace.whyNotShared(location.sharedFiles().isPresent(), keys.vault().isPresent());
+        if (agents > 1 && reason.isPresent()) {
+          throw new IOException(
+              "region %s can have only one agent: %s".formatted(region, reason.get()));
+        }
+      }
+    } catch (StoreException | KmsException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Refuses a directory with a store of another format. Its agent reports all other problems. */
+  public static void requireCurrentFormat(Path store) throws IOException {
+    try (StoreLocation location = RegionAgentSettings.storeLocation(store, Optional.empty())) {
+      StoreMarker.requireCurrentFormat(location);
+    } catch (StoreException e) {
+      DataFormat.rethrowRefusal(e);
+    }
+  }
+
+  /** Refuses a move to or from a bucket that would leave the region's store behind. */
+  public void requireStoreOf(StoreAndKeySettings old, Path oldDirectory, Path directory)
+      throws IOException {
+    if (bucket().equals(old.bucket())) {
+      return;
+    }
+    Optional<StoreId> wanted;
+    String from;
+    try (StoreLocation before = RegionAgentSettings.storeLocation(oldDirectory, old.bucket())) {
+      // A store that no cluster has accepted has no images.
+      wanted =
+          before
+              .identity()
+              .filter(store -> store.clusterId().isPresent())
+              .map(StoreIdentity::storeId);
+      from = before.toString();
+    } catch (StoreException e) {
+      // The old server may be gone. The agent still refuses a wrong store.
+      return;
+    }
+    try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {
+      if (wanted.isPresent() && !wanted.equals(after.identity().map(StoreIdentity::storeId))) {
+        throw new IOException(
+            "the region's store is in %s, not in %s: move it first, as docs/reference/s3.md describes"
+                .formatted(from, after));
+      }
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.sealift.app.layout;
+
+import io.sealift.client.ClientSettings;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Where a trial cluster has its files. {@code regions/REGION} is an ordinary site. One site is the
+ * server, as from {@code server init}, and the others are as from {@code join}. No method creates
+ * anything.
+ */
+public record TrialLayout(Path root) {
+  /** The directory of {@code sealift up}, if the user names none. */
+  public static final Path DEFAULT = Path.of(".sealift");
+
+  public MachineLayout site(RegionId region) {
+    return MachineLayout.in(sites().resolve(region.value()));
+  }
+
+  public Path sites() {
+    return root.resolve("regions");
+  }
+
+  /** The address and the administrator's access key, for scripts and {@code --dir}. */
+  public Path clientFile() {
+    return root.resolve(ClientSettings.FILE);
+  }
+
+  /** The settings for Kafka's own tools. */
+  public Path kafkaClientFile() {
+    return root.resolve("kafka.properties");
+  }
+
+  public Path logs() {
+    return root.resolve("logs").toAbsolutePath();
+  }
+
+  /** The regions that have a directory, sorted. */
+  public List<RegionId> regions() throws IOException {
+    try {
+      return directories().stream()
+          .map(site -> new RegionId(String.valueOf(site.getFileName())))
+          .toList();
+    } catch (IllegalArgumentException e) {
+      throw new IOException(
+          "%s has a directory that is no region: %s".formatted(sites(), e.getMessage()), e);
+    }
+  }
+
+  private List<Path> directories() throws IOException {
+    return Directories.list(sites()).stream().filter(site -> !site.endsWith("lost+found")).toList();
+  }
+
+  /** Whether a site has settings or a store. A store may be mounted before the first start. */
+  public boolean hasSites() throws IOException {
+    return directories().stream()
+        .flatMap(site -> Stream.of(site.resolve("store"), Role.AGENT.fileIn(site)))
+        .anyMatch(Files::exists);
+  }
+
+  /** The region whose site has the coordinator. */
+  public Optional<RegionId> server() throws IOException {
+    List<RegionId> servers = new ArrayList<>();
+    for (RegionId region : regions()) {
+      if (Role.configuredIn(site(region).settings()).containsKey(Role.COORDINATOR)) {
+        servers.add(region);
+      }
+    }
+    if (servers.size() > 1) {
+      throw new IOException(
+          "%s has the servers of several clusters, %s: move all but one away"
+              .formatted(sites(), servers));
+    }
+    return servers.stream().findFirst();
+  }
+
+  /** Refuses a cluster of another format. In the first ones, the regions were no sites. */
+  public void requireCurrentFormat() throws IOException {
+    for (Path site : directories()) {
+      MachineLayout.in(site).requireCurrentFormat();
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.broker.EmbeddedKafka;
+import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.restore.part.Part;
+import io.sealift.app.run.KeyRingPart;
+import io.sealift.blocks.transfer.NativeCode;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellWord;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.security.authority.RoleCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The roles that run on this machine.
+ *
+ * @param sites the package's, that of a directory, or those of a trial. They tell the other parts,
+ *     so a restore begins with them
+ * @param files the configuration files that the user has named. Without sites and files, the
+ *     environment has the settings, as in a container
+ */
+record Installation(
+    List<SettingsPart> sites,
+    Optional<TrialLayout> trial,
+    List<Path> files,
+    Map<String, String> environment,
+    KafkaOptions options) {
+  /** The roles of a trial read nothing from the environment. */
+  static Installation ofTrial(
+      TrialLayout trial, Collection<RegionId> regions, KafkaOptions options) {
+    List<SettingsPart> sites =
+        regions.stream().map(region -> SettingsPart.of(trial, region)).toList();
+    return new Installation(sites, Optional.of(trial), List.of(), Map.of(), options);
+  }
+
+  private boolean isPackage() {
+    return sites.stream().anyMatch(site -> site.layout().isPackage());
+  }
+
+  /**
+   * Makes this thread, and the broker that it may start, act as the user of the package's services.
+   */
+  ActingUser.Scope actAsServices() throws IOException {
+    if (!isPackage()) {
+      return () -> {};
+    }
+    NativeCode.load();
+    EmbeddedKafka.loadNativeCode();
+    return MachineLayout.PACKAGE.handOverToServices();
+  }
+
+  /** Returns the parts besides the sites' settings. */
+  List<Part> parts() throws IOException, CommandFailure {
+    List<Part> parts = new ArrayList<>();
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (coordinator.isPresent()) {
+      parts.add(journal(coordinator.get()));
+      List<Path> saved = sites.stream().map(site -> site.layout().certificates()).toList();
+      coordinator
+          .get()
+          .authority()
+          .map(AuthoritySettings::directory)
+          .filter(directory -> !saved.contains(directory))
+          .ifPresent(directory -> parts.add(new AuthorityPart(directory)));
+    }
+    for (Optional<Path> file : sources(Role.AGENT)) {
+      Part ring = keyRing(file);
+      if (!parts.contains(ring)) {
+        parts.add(ring);
+      }
+    }
+    return parts;
+  }
+
+  private Part journal(CoordinatorSettings coordinator) throws IOException, CommandFailure {
+    return new JournalPart(
+        new CoordinatorFiles(coordinator.dataDirectory()),
+        (short) coordinator.replicationFactor(),
+        new JournalKafka(
+            coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options));
+  }
+
+  /** Returns the settings of the first process with the role. */
+  private Optional<ConfigValues> read(Role role) throws IOException, CommandFailure {
+    List<Optional<Path>> sources = sources(role);
+    try {
+      return sources.isEmpty()
+          ? Optional.empty()
+          : Optional.of(role.settings(sources.get(0), environment));
+    } catch (ConfigException e) {
+      throw Role.invalid(sources.get(0), e);
+    }
+  }
+
+  /** Returns the file of each process with the role; empty means only the environment. */
+  private List<Optional<Path>> sources(Role role) throws IOException {
+    if (sites.isEmpty() && files.isEmpty()) {
+      return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();
+    }
+    List<Optional<Path>> found = new ArrayList<>();
+    List<Path> all = new ArrayList<>(files);
+    for (SettingsPart site : sites) {
+      all.addAll(Role.configuredIn(site.directory()).values());
+    }
+    for (Path file : all) {
+      if (role.isSetIn(Role.read(file))) {
+        found.add(Optional.of(file));
+      }
+    }
+    return found;
+  }
+
+  private Optional<CoordinatorSettings> coordinator() throws IOException, CommandFailure {
+    return read(Role.COORDINATOR).map(CoordinatorSettings::of);
+  }
+
+  private Part keyRing(Optional<Path> file) throws CommandFailure {
+    try {
+      return KeyRingPart.ofAgent(file, environment);
+    } catch (ConfigException e) {
+      throw Role.invalid(file, e);
+    }
+  }
+
+  /**
+   * Returns the commands after a restore.
+   *
+   * @param program how the user calls this program
+   * @param confirm whether the journal is a restored one
+   */
+  List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
+    String directory =
+        trial.map(own -> " --dir " + ShellWord.quoted(own.root().toString())).orElse("");
+    List<String> steps = new ArrayList<>();
+    if (trial.isPresent()) {
+      steps.add(program + " up" + directory);
+      if (!confirm) {
+        steps.add("# If it runs, and a region has no agent, stop it first.");
+      }
+    } else if (isPackage()) {
+      steps.add(
+          "systemctl enable --now "
+              + Role.configuredIn(MachineLayout.PACKAGE.settings()).keySet().stream()
+                  .map(Role::service)
+                  .collect(Collectors.joining(" ")));
+
+    } else {
+      steps.add("# Start Kafka, the coordinators and the agents, if they do not run.");
+    }
+    Optional<CoordinatorSettings> coordinator = coordinator();
+    if (confirm && coordinator.isPresent()) {
+      String key =
+          ShellWord.quoted(
+              new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
+      if (trial.isEmpty()) {
+        steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
+      }
+      steps.add(program + " confirm-restore" + directory);
+      steps.add("# Until then, only the new access key in %s works.".formatted(key));
+    }
+    return steps;
+  }
+
+  /** Has placeholders only for values that the settings do not know. */
+  private static String loginArguments(CoordinatorSettings coordinator) {
+    Optional<String> authorities =
+        coordinator
+            .certificate()
+            .map(own -> own.certificate().resolveSibling(RoleCertificate.AUTHORITIES))
+            .map(file -> Files.exists(file) ? file.toString() : RoleCertificate.AUTHORITIES);
+    String url =
+        coordinator
+            .authority()
+            .flatMap(AuthoritySettings::joinUrl)
+            .map(ShellWord::quoted)
+            .orElse(
+                "%s://HOST:%d"
+                    .formatted(authorities.isPresent() ? "https" : "http", coordinator.port()));
+    return url + authorities.map(file -> " --ca " + ShellWord.quoted(file)).orElse("");
+  }
+}

@@ -1,0 +1,203 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SavedFiles;
+import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.restore.part.OpenedBackup;
+import io.sealift.app.restore.part.Part;
+import io.sealift.app.restore.part.Report;
+import io.sealift.app.restore.part.RestoreRun;
+import io.sealift.app.setup.HostOptions;
+import io.sealift.app.setup.ServerSetup;
+import io.sealift.cli.argument.PathConverter;
+import io.sealift.cli.argument.RecoveryKeyOption;
+import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.terminal.GracefulStop;
+import io.sealift.client.report.Amounts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code restore}: brings back the missing parts of this machine. */
+@Command(
+    name = "restore",
+    description = {
+      "Bring the head office back from a backup.",
+      "For a branch, use 'region add'.",
+      "It keeps an intact journal and every key of a newer key ring. It can be repeated."
+    })
+public final class RestoreCommand extends Subcommand {
+
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "A backup of the head office; for a directory, its newest one. Each branch has them in"
+              + " /var/lib/sealift/keys/backups.",
+      converter = PathConverter.Anywhere.class)
+  private Path source = Path.of("");
+
+  @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
+
+  @Mixin private RestoreOptions options = new RestoreOptions();
+
+  @Option(
+      names = "--replace-journal",
+      description = "Replace the journal even if it is intact. Changes after the backup are lost.")
+  private boolean replaceJournal;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description = "New name or address of the server, if this machine does not have the old one.")
+  private @Nullable String host;
+
+  @Override
+  @SuppressWarnings("try") // The stop and the scope only have to be open.
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+
+    host = host == null ? null : HostOptions.ofServer(host, printout::line);
+    Report report = new Report(printout, err());
+    RecoveryKey key = recoveryKey.require(input());
+    OpenedBackup backup = OpenedBackup.of(file(), key);
+    report.unchanged(
+        "backup",
+        "the head office made it at %s (%s)"
+            .formatted(
+                ReadableTime.withSeconds(backup.at()), Amounts.age(backup.at(), Instant.now())));
+    RestoreRun run = new RestoreRun(backup, replaceJournal, Instant.now(), report);
+    Installation found = options.installation(environment(), backup.has(SavedFiles.SETTINGS));
+    try (GracefulStop stop = GracefulStop.ofThisThread();
+        ActingUser.Scope services = found.actAsServices()) {
+      Installation installation = withSettings(found, run);
+      if (host != null) {
+        move(installation, host);
+      }
+      for (Part part : installation.parts()) {
+        report.attempt(part.name(), () -> part.restore(run));
+      }
+      boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
+      exitWith(
+          report.end(
+              hasSteps
+                  ? installation.nextSteps(spec().root().name(), report.needsConfirmation())
+                  : List.of()));
+    }
+  }
+
+  /** Comes before the journal's restore, which connects to Kafka by the server's host. */
+  private void move(Installation installation, String host)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<MachineLayout> site =
+        installation.sites().stream().map(SettingsPart::layout).findFirst();
+    if (installation.trial().isPresent()
+        || site.isEmpty()
+        || !Role.configuredIn(site.get().settings()).keySet().containsAll(Set.of(Role.values()))) {
+      throw CommandFailure.usage("--host: is only for the machine of 'server init'; leave it out");
+    }
+    RegionId region = ServerSetup.regionOf(site.get()).orElseThrow();
+    ServerSetup.of(site.get(), host, region)
+        .move(region, spec().root().name())
+        .forEach(printout::line);
+  }
+
+  /** Finds this machine's roles. On a new machine, only the backup knows them. */
+  private Installation withSettings(Installation found, RestoreRun run)
+      throws IOException, InterruptedException, CommandFailure {
+    Installation installation = found;
+    if (installation.trial().isPresent()) {
+      installation = withSavedSites(installation.trial().get(), installation.options(), run);
+    }
+    for (SettingsPart site : installation.sites()) {
+      if (run.chosen().has(site.name())) {
+        site.restore(run);
+      } else if (Role.configuredIn(site.directory()).isEmpty()) {
+
+        // The other regions can come back without this one.
+        run.report()
+            .failed(site.name(), ExitCode.NOT_FOUND, "the backup does not have these settings");
+      }
+    }
+    if (installation.sites().isEmpty() && installation.parts().isEmpty()) {
+      throw CommandFailure.usage(
+          "nothing to restore: the settings name no coordinator and no agent");
+    }
+    return installation;
+  }
+
+  /**
+   * Adds the sites whose directories a trial has lost. The backup names them, so a region that was
+   * removed before does not come back.
+   */
+  private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreRun run)
+      throws IOException, CommandFailure {
+    Set<RegionId> regions = new TreeSet<>(trial.regions());
+    run.chosen().parts().parts().keySet().stream()
+        .filter(part -> part.startsWith(SavedFiles.OF_TRIAL))
+        .forEach(part -> regions.add(new RegionId(part.substring(SavedFiles.OF_TRIAL.length()))));
+    if (trial.server().isPresent() && !trial.regions().containsAll(regions)) {
+      requireSameCluster(trial, regions, run);
+    } else if (!regions.isEmpty() && trial.server().isEmpty()) {
+      TrialAccess access = new TrialAccess(trial);
+      access.makePrivate();
+      Directories.createMissingPrivate(trial.sites());
+      access.mark(environment()).ifPresent(line -> CommandFailures.print(err(), line));
+    }
+    return Installation.ofTrial(trial, regions, kafka);
+  }
+
+  /** Sites of another cluster would not work in this trial, and a second server would stop it. */
+  private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreRun run)
+      throws IOException, CommandFailure {
+    SavedCertificates own =
+        new SavedCertificates(trial.site(trial.server().orElseThrow()).certificates());
+    for (RegionId region : regions) {
+      if (own.hasOtherAuthority(run.chosen().part(SavedFiles.OF_TRIAL + region), run.now())) {
+        throw CommandFailure.refused(
+            "the backup is of another cluster than the one in %s: name a new directory with --dir"
+                .formatted(trial.root()));
+      }
+    }
+  }
+
+  private Path file() throws IOException, CommandFailure {
+    if (Files.exists(source) && !Files.isDirectory(source)) {
+      return source;
+    }
+    BackupDirectory directory = new BackupDirectory(source);
+    Path newest =
+        directory.files().stream()
+            .findFirst()
+            .orElseThrow(() -> CommandFailure.notFound("no backups in " + source));
+    try {
+      SealedBackup.read(newest);
+      return newest;
+    } catch (IOException e) {
+      // An older backup lacks decisions, so only the user may choose it.
+      Path intact = directory.list().stream().findFirst().orElseThrow(() -> e).file();
+      throw new IOException("%s; the newest intact one is %s".formatted(e.getMessage(), intact), e);
+    }
+  }
+}

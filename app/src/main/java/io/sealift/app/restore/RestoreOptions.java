@@ -1,0 +1,105 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SavedFiles;
+import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.privilege.RootPaths;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code restore} that say how Sealift runs on this machine. */
+final class RestoreOptions implements ProgramName.SiteOption {
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description =
+          "Directory of 'sealift up' or 'server init'; by default SEALIFT_DIR, .sealift,"
+              + " or the roles in /etc/sealift.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "Settings of a coordinator or an agent outside /etc/sealift; can be repeated.")
+  private List<Path> configs = List.of();
+
+  private boolean isSite;
+
+  @Mixin private KafkaOptions kafka = new KafkaOptions();
+
+  /**
+   * Finds how Sealift runs here: by the options, the environment, the working directory, and the
+   * package's settings, in this order. The saved login does not count: each {@code sealift up}
+   * changes it, so this could overwrite another cluster.
+   *
+   * @param hasSiteBackup whether a restore can bring back the settings of an installed site
+   */
+  Installation installation(Map<String, String> environment, boolean hasSiteBackup)
+      throws IOException, CommandFailure {
+    if (directory != null && !configs.isEmpty()) {
+      throw CommandFailure.usage("--dir and --config: use only one of them");
+    }
+    Optional<Path> named =
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
+    if (named.isPresent() && configs.isEmpty()) {
+      Path root = named.get();
+      RootPaths.requireSafeLocation(root);
+      isSite =
+          !Role.configuredIn(root).isEmpty()
+              || (hasSiteBackup && !new TrialLayout(root).hasSites());
+      return isSite ? site(MachineLayout.in(root), environment) : trial(root);
+    }
+    if (!configs.isEmpty()
+        || Role.AGENT.isSetIn(environment)
+        || Role.COORDINATOR.isSetIn(environment)) {
+      return new Installation(List.of(), Optional.empty(), configs, environment, kafka);
+    }
+    boolean isHere = Files.exists(TrialLayout.DEFAULT, LinkOption.NOFOLLOW_LINKS);
+    boolean isInstalled = !Role.configuredIn(MachineLayout.PACKAGE.settings()).isEmpty();
+    if (hasSiteBackup || (isInstalled && !isHere)) {
+      return site(MachineLayout.PACKAGE, environment);
+    }
+    new TrialAccess(new TrialLayout(TrialLayout.DEFAULT)).requireMarkedOrNew(environment);
+    return trial(TrialLayout.DEFAULT);
+  }
+
+  @Override
+  public boolean isSite() {
+    return isSite;
+  }
+
+  private Installation site(MachineLayout layout, Map<String, String> environment)
+      throws IOException, CommandFailure {
+    layout.requireCurrentFormat();
+    SettingsPart settings = new SettingsPart(layout, SavedFiles.SETTINGS);
+    if (!layout.isPackage()) {
+      layout.requireAtHome();
+    }
+    return new Installation(List.of(settings), Optional.empty(), List.of(), environment, kafka);
+  }
+
+  private Installation trial(Path root) throws IOException, CommandFailure {
+    TrialLayout trial = new TrialLayout(root);
+    trial.requireCurrentFormat();
+    for (RegionId region : trial.regions()) {
+      trial.site(region).followMove();
+    }
+    return Installation.ofTrial(trial, trial.regions(), kafka);
+  }
+}

@@ -1,0 +1,95 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SavedFiles;
+import io.sealift.app.layout.SystemServices;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.restore.part.Part;
+import io.sealift.app.restore.part.RestoreRun;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.signature.Hashes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The settings and certificates of a machine's roles, with the authority if it is here. */
+record SettingsPart(MachineLayout layout, String name) implements Part {
+  static SettingsPart of(TrialLayout trial, RegionId region) {
+    return new SettingsPart(trial.site(region), SavedFiles.OF_TRIAL + region);
+  }
+
+  /** A file of the package counts as missing until its role is configured. */
+  @Override
+  public void restore(RestoreRun run) throws IOException, CommandFailure {
+    BackupContents saved = run.chosen().part(name);
+    requireOwn(saved);
+    Collection<Path> configured = SavedFiles.settingsOf(layout);
+    layout.createDirectories(List.of());
+    layout.createCertificateDirectories(SavedCertificates.rolesIn(saved));
+    int restored = new SavedCertificates(layout.certificates()).restore(name, run);
+
+    for (Path file :
+        Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
+            .toList()) {
+      String text = saved.text(String.valueOf(file.getFileName()));
+      if (!text.isEmpty() && !configured.contains(file)) {
+        layout.writeSettings(file, canMove() ? layout.movedHere(agentSettings(saved), text) : text);
+        restored++;
+      }
+    }
+    new SystemServices(layout).allowDirectories();
+    run.report().restoredFiles(name(), restored, directory());
+  }
+
+  /**
+   * Refuses to add the files of the head office to another machine, because they have the
+   * authority's key. A machine that was set up again lacks no file, so its other parts are
+   * restored.
+   */
+  private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
+    if (Role.configuredIn(directory()).isEmpty()) {
+      if (!canMove()) {
+        layout.requireHome(agentSettings(saved), "the settings of the backup");
+      }
+      return;
+    }
+    BackupContents own = SavedFiles.contentsOf(layout);
+    if (Collections.disjoint(marks(saved), marks(own))
+        && !own.files().keySet().containsAll(saved.files().keySet())) {
+      throw CommandFailure.refused(
+          "the backup is of the head office, but %s seems to be of another machine; to make this machine the head office, first move its settings and certificates away"
+              .formatted(directory()));
+    }
+  }
+
+  /** No service knows the paths of a trial. */
+  private boolean canMove() {
+    return name.startsWith(SavedFiles.OF_TRIAL);
+  }
+
+  private String agentSettings(BackupContents saved) {
+    return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
+  }
+
+  /** All machines have the same authorities, and may have the same S3 credentials. */
+  private List<String> marks(BackupContents contents) {
+    return contents.files().keySet().stream()
+        .filter(
+            file ->
+                !file.endsWith(RoleCertificate.AUTHORITIES)
+                    && !layout.s3Credentials().endsWith(file))
+        .map(file -> Hashes.sha256Hex(contents.bytes(file)))
+        .toList();
+  }
+
+  Path directory() {
+    return layout.settings();
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.app.restore.part;
+
+import io.sealift.client.report.Advised;
+import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.SavedKeyRings;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.PeerJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/** A backup of the head office that was read to its end, and is neither damaged nor forged. */
+public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, BackupParts parts) {
+  /** Changes nothing. */
+  public static OpenedBackup of(Path file, RecoveryKey key) throws IOException {
+    SealedBackup sealed = SealedBackup.read(file);
+    Optional<RegionId> region = sealed.label().region();
+    if (region.isPresent()) {
+      throw new Advised.IoFailure(
+          "%s: has only the key ring of region %s, and is no backup of the head office"
+              .formatted(file, region.get()),
+          Remedy.of(
+              "to bring that region back",
+              "region add",
+              region.get(),
+              "--replace",
+              "--recovery-key",
+              "KEYFILE"));
+    }
+    return new OpenedBackup(file, sealed, key, BackupParts.of(sealed, key));
+  }
+
+  /** The signed time. A file's name may have any other. */
+  public Instant at() {
+    return sealed.label().at();
+  }
+
+  public boolean has(String part) {
+    return parts.parts().containsKey(part);
+  }
+
+  /** Has no files if the backup lacks the part. */
+  public BackupContents part(String name) {
+    return parts.parts().getOrDefault(name, new BackupContents(Map.of()));
+  }
+
+  public RecoveryFile recovery() throws IOException {
+    return PeerJson.read(
+        part(HeadOfficeBackup.PART).bytes(HeadOfficeBackup.RECOVERY), RecoveryFile.class);
+  }
+
+  /** Opens the records of the journal. */
+  public InputStream journal() throws IOException {
+    InputStream input = BackupParts.open(sealed, key);
+    BackupParts.readFrom(input);
+    return input;
+  }
+
+  /** Returns the files of the key ring in a region's part, if the part has one. */
+  public Optional<BackupContents> keyRing(String part) throws IOException {
+    if (!part(part).files().containsKey(SavedKeyRings.CURRENT)) {
+      return Optional.empty();
+    }
+    SealedBackup ring =
+        SealedBackup.read(part + " in " + file, part(part).bytes(SavedKeyRings.CURRENT));
+    // The head office has checked the ring's signer, and has signed this whole file.
+    return Optional.of(
+        PeerJson.read(
+            ring.content(recovery().keys().keyFor(ring, key), ring.signer()),
+            BackupContents.class));
+  }
+}

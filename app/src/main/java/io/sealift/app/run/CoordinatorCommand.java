@@ -1,0 +1,51 @@
+package io.sealift.app.run;
+
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SavedFiles;
+import io.sealift.cli.terminal.Systemd;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.Coordinator;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.telemetry.Telemetry;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import picocli.CommandLine.Command;
+
+/** {@code coordinator}: one coordinator against an external Kafka. */
+@Command(
+    name = "coordinator",
+    description = {"Run a coordinator.", "Its settings come from a file and the environment."})
+public final class CoordinatorCommand extends RoleCommand {
+
+  public CoordinatorCommand() {
+    super(Role.COORDINATOR);
+  }
+
+  @Override
+  Started start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
+    CoordinatorSettings settings = CoordinatorSettings.of(values);
+    try {
+      Coordinator coordinator =
+          Coordinator.start(
+              settings,
+              new Telemetry(),
+              reason -> Systemd.status("waiting: " + reason),
+              SavedFiles.of(settings, config()));
+      Systemd.ready("running");
+      return new Started(
+          coordinator,
+          new CompletableFuture<>(),
+          Map.of("port", coordinator.port(), "metricsPort", coordinator.metricsPort()),
+          "ready %s://%s:%d"
+              .formatted(
+                  settings.certificate().isPresent() ? "https" : "http",
+                  settings.bindHost(),
+                  coordinator.port()));
+    } catch (TimeoutException e) {
+      throw cannotStart(e);
+    }
+  }
+}

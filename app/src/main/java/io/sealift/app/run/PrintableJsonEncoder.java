@@ -1,0 +1,16 @@
+package io.sealift.app.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.sealift.protocol.message.ForeignText;
+
+/** Writes the log as JSON in which no text from others steers the terminal that shows it. */
+public final class PrintableJsonEncoder extends JsonEncoder {
+  @Override
+  public byte[] encode(ILoggingEvent event) {
+    String line = new String(super.encode(event), UTF_8).stripTrailing();
+    return (ForeignText.escapedJson(line) + "\n").getBytes(UTF_8);
+  }
+}

@@ -1,0 +1,36 @@
+package io.sealift.app.run;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.IThrowableProxy;
+import ch.qos.logback.core.AppenderBase;
+import io.sealift.operations.doctor.RecentLog;
+import java.time.temporal.ChronoUnit;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+
+/** Keeps short lines for {@code region logs}, in any format of the log. */
+public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
+  @Override
+  protected void append(ILoggingEvent event) {
+
+    StringJoiner line = new StringJoiner(" ");
+    line.add(event.getInstant().truncatedTo(ChronoUnit.SECONDS) + " " + event.getLevel())
+        .add(event.getFormattedMessage());
+    if (event.getKeyValuePairs() != null) {
+      // An audit record is in the log while its file takes no writes. It must stay at the site.
+      event.getKeyValuePairs().stream()
+          .filter(pair -> !pair.key.equals("audit"))
+          .forEach(pair -> line.add(pair.key + "=" + pair.value));
+    }
+    event.getMDCPropertyMap().forEach((key, value) -> line.add(key + "=" + value));
+    for (IThrowableProxy cause = event.getThrowableProxy();
+        cause != null;
+        cause = cause.getCause()) {
+      line.add("cause=" + cause.getClassName() + ": " + cause.getMessage());
+      Stream.of(cause.getStackTraceElementProxyArray())
+          .limit(1)
+          .forEach(frame -> line.add(frame.toString()));
+    }
+    RecentLog.OF_PROCESS.add(line.toString());
+  }
+}

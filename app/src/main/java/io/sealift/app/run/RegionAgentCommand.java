@@ -1,0 +1,47 @@
+package io.sealift.app.run;
+
+import io.sealift.agent.RegionAgent;
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.StoreException;
+import io.sealift.app.layout.Role;
+import io.sealift.cli.terminal.Systemd;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.telemetry.Telemetry;
+import java.io.IOException;
+import java.util.Map;
+import picocli.CommandLine.Command;
+
+/** {@code region-agent}: one agent against an external Kafka. */
+@Command(
+    name = "region-agent",
+    description = {
+      "Run an agent of a region.",
+      "Its settings come from a file and the environment."
+    })
+public final class RegionAgentCommand extends RoleCommand {
+
+  public RegionAgentCommand() {
+    super(Role.AGENT);
+  }
+
+  @Override
+  Started start(ConfigValues values) throws InterruptedException, CommandFailure {
+    RegionAgentSettings settings = RegionAgentConfig.of(values);
+    try {
+      RegionAgent agent =
+          RegionAgent.startAlone(settings, new Telemetry(), Systemd::status, Systemd::ready);
+      String management = agent.managementEndpoint().toString();
+      return new Started(
+          agent,
+          agent.failure(),
+          Map.of("management", management),
+          "ready agent %s of region %s (management %s)"
+              .formatted(settings.agentId(), settings.region(), management));
+    } catch (StoreException | KmsException | IOException | IllegalStateException e) {
+      throw cannotStart(e);
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package io.sealift.app.setup;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.ApiPath;
+import io.sealift.client.PinnedCluster;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.api.SiteApi.JoinStatusJson;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.security.authority.JoinToken;
+import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The requests of a machine that joins. The token goes only to a server with a certificate of the
+ * authority that the token pins.
+ *
+ * @param authorities all that the cluster trusts
+ * @param key this machine's key; only its public half is sent
+ * @param login goes with each use of the token, because only the first use can create the access
+ *     key
+ */
+record JoinClient(
+    ApiClient server,
+    List<X509Certificate> authorities,
+    JoinToken token,
+    TlsCertificate key,
+    Optional<SiteApi.JoiningLogin> login) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Fetches the server's authority, and refuses one that the token does not name. */
+  static JoinClient connect(
+      URI url, JoinToken token, TlsCertificate key, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      PinnedCluster cluster =
+          PinnedCluster.at(url, token::pins, environment).orElseThrow(() -> anotherAuthority(url));
+      return new JoinClient(
+          cluster.server().withTimeout(TIMEOUT),
+          cluster.authorities(),
+          token,
+          key,
+          Optional.empty());
+    } catch (IOException e) {
+      ApiPath.requireGood(url, environment, e);
+      throw explained(url, e);
+    }
+  }
+
+  /**
+   * Asks a server with a certificate of these authorities for Kafka's address and the recovery key.
+   */
+  static SiteApi.AuthorityJson clusterAt(
+      URI url, List<X509Certificate> trusted, Map<String, String> environment)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      return ApiClient.anonymous(url, Optional.of(new ClusterSockets(trusted)), Duration.ZERO)
+          .withProxyOf(environment)
+          .call(SiteApi.GET_AUTHORITY);
+    } catch (IOException e) {
+      if (ApiClient.isUntrusted(e.getCause())) {
+        throw CommandFailure.refused(
+            "%s has no certificate of this site's cluster for that name; copy the line that the server has printed, and use no proxy that ends TLS"
+                .formatted(url),
+            e);
+      }
+      ApiPath.requireGood(url, environment, e);
+      throw explained(url, e);
+    }
+  }
+
+  private static IOException explained(URI url, IOException e) {
+    if (e.getCause() instanceof SocketException
+        || e.getCause() instanceof SocketTimeoutException
+        || e.getCause() instanceof UnknownHostException) {
+      return new IOException(
+          "cannot reach %s: check the name, and open this port for this machine".formatted(url), e);
+    }
+    return e;
+  }
+
+  private static CommandFailure anotherAuthority(URI url) {
+    return CommandFailure.refused(
+        "%s has another authority than the token names, so the token was not sent; copy the whole line of 'sealift region add' again, and let no firewall inspect TLS on this port"
+            .formatted(url));
+  }
+
+  JoinClient asking(SiteApi.JoiningLogin wanted) {
+    return new JoinClient(server, authorities, token, key, Optional.of(wanted));
+  }
+
+  /** Uses the token too. Empty if it has no access key for this user. */
+  Optional<String> accessKeyId() throws IOException, InterruptedException {
+    return server.call(SiteApi.JOIN, request()).accessKeyId();
+  }
+
+  /** Checks the token without using it up. */
+  JoinStatusJson status() throws IOException, InterruptedException {
+    return server.call(SiteApi.GET_JOIN_STATUS, request());
+  }
+
+  /** Uses the token. Can be repeated with the same key. */
+  TlsCertificate certificate() throws IOException, InterruptedException {
+    return new TlsCertificate(
+        Pem.certificates(
+            server.endpoint().toString(), server.call(SiteApi.JOIN, request()).certificate()),
+        key.key());
+  }
+
+  Optional<RecoveryKeys> recoveryKeys() throws IOException, InterruptedException {
+    return server.call(SiteApi.GET_AUTHORITY).recoveryKeys();
+  }
+
+  /** Uses the token too, and opens the key ring that waits for this machine. */
+  BackupContents keyRing(RecoveryKey lineKey)
+      throws IOException, InterruptedException, CommandFailure {
+    SiteApi.JoinedJson joined = server.call(SiteApi.JOIN, request());
+    String file =
+        joined
+            .keyRing()
+            .orElseThrow(
+                () ->
+                    CommandFailure.refused("the server no longer has the keys for this line")
+                        .with(
+                            Remedy.of(
+                                "for a new line, run at the head office",
+                                "region add",
+                                joined.region(),
+                                "--recovery-key",
+                                "KEYFILE")));
+    return PeerJson.read(
+        SealedBackup.decode("the region's key ring", file)
+            .content(lineKey, lineKey.publicHalf().headOffice()),
+        BackupContents.class);
+  }
+
+  private SiteApi.Joining request() {
+    byte[] publicKey = key.certificate().getPublicKey().getEncoded();
+    return new SiteApi.Joining(token.text(), Base64.getEncoder().encodeToString(publicKey), login);
+  }
+
+  static boolean runs(List<AgentJson> agents, String agentId) {
+    return agents.stream()
+        .anyMatch(agent -> agent.alive() && agent.agentId().value().equals(agentId));
+  }
+}

@@ -1,0 +1,391 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.SystemServices;
+import io.sealift.app.run.KeyRingPart;
+import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.command.region.LinkTable;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.SavedContexts;
+import io.sealift.client.UpgradeNeededException;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.AccountId;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.dial.Proxies;
+import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.LinkJson;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.protocol.api.SiteApi.JoinStatusJson;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import io.sealift.security.authority.JoinToken;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.signature.AccessKey;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code join}: makes this machine an agent of a region. All checks come before the token is used.
+ */
+@Command(
+    name = "join",
+    description = {
+      "Join this machine to a cluster, as an agent of a region.",
+      "'sealift region add' prints the whole command. It can be repeated. The machine's private key"
+          + " stays here.",
+      "It also saves a login for you, which can pull the region's images."
+    })
+@SuppressWarnings("try") // A scope of a user only has to be open.
+public final class JoinCommand extends Subcommand {
+  private static final int MAX_TOKEN_BYTES = 1024;
+  private static final int ID_CHARACTERS = 6;
+  private static final Duration LINK_TIMEOUT = Duration.ofSeconds(20);
+
+  @Parameters(paramLabel = "URL", description = "A coordinator's address, as https://host:8080.")
+  private String url = "";
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      description =
+          "From 'sealift region add'; - for standard input. Without it, a site that has joined only"
+              + " takes the server's new address, or a new --host.")
+  private @Nullable String tokenText;
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description =
+          "Name or address of this machine for other sites and users; by default its present"
+              + " address on the way to the server.")
+  private @Nullable String host;
+
+  @Option(
+      names = "--force",
+      description =
+          "Join without the region's store or key ring, because they are lost; or join although the"
+              + " cluster has a new authority or recovery key.")
+  private boolean force;
+
+  @Option(
+      names = "--certificate-only",
+      paramLabel = "DIR",
+      description =
+          "Only write the agent's certificate to this directory, for example for containers.")
+  private @Nullable Path certificateOnly;
+
+  @Mixin private SetupOptions options = new SetupOptions();
+
+  /** Opens the key ring that the join line brings, if it brings one. */
+  private Optional<RecoveryKey> lineKey = Optional.empty();
+
+  private record Joined(
+      String region,
+      String agentId,
+      String host,
+      boolean running,
+      Optional<List<LinkJson>> links,
+      Optional<List<String>> start,
+      Optional<String> context) {}
+
+  private record Saved(JoinedLogin login, ClientSettings settings, AccountId account) {}
+
+  @Override
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    URI server = ClientSettings.endpoint("URL", url.contains("://") ? url : "https://" + url);
+    if (!server.getScheme().equals("https")) {
+      throw CommandFailure.usage("URL: must start with https://");
+    }
+    if (tokenText != null && certificateOnly != null) {
+      fetchCertificate(server, token(tokenText), certificateOnly);
+      return;
+    }
+    Optional<JoinToken> token =
+        tokenText == null ? Optional.empty() : Optional.of(token(tokenText));
+    MachineLayout layout = options.layout();
+    try (ActingUser.Scope services = layout.handOverToServices()) {
+      if (token.isPresent()) {
+        join(layout, server, token.get());
+      } else {
+        follow(layout, server);
+      }
+    }
+  }
+
+  /** Needs no token, because the site keeps its certificate, and knows the cluster's authority. */
+  private void follow(MachineLayout layout, URI server)
+      throws IOException, InterruptedException, CommandFailure {
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    if (agent.isNew() || certificateOnly != null || !options.given().values().isEmpty()) {
+      throw CommandFailure.usage(
+          "--token: is missing; copy the whole line of 'sealift region add'");
+    }
+    setHost(agent);
+    List<X509Certificate> trusted = layout.agentCertificate().authorities();
+    SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, environment());
+    agent.set(SettingsFile.KAFKA, cluster.kafka());
+    String address = address(agent, server);
+    RecoveryPin.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
+    String region = agent.get(SettingsFile.REGION);
+    SystemServices services = new SystemServices(layout);
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
+        JoinedLogin.of(environment(), layout, region, printout::line).move(server);
+      }
+      agent.save();
+      if (services.canStart()) {
+        services.run("restart", agent);
+      }
+    }
+    printout.line("Region %s now uses the server %s.".formatted(region, server));
+    Optional<List<String>> start =
+        services.canStart()
+            ? Optional.empty()
+            : Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
+    String id = agent.get(SettingsFile.AGENT_ID);
+    printout.result(
+        new Joined(
+            region, id, address, start.isEmpty(), Optional.empty(), start, Optional.empty()));
+  }
+
+  private void setHost(SettingsFile agent) throws CommandFailure {
+    if (host != null) {
+      agent.set(SettingsFile.HOST, HostOptions.host(host, "this machine"));
+    }
+  }
+
+  /** Returns the host for other sites. Fails if this machine cannot reach Kafka. */
+  private String address(SettingsFile agent, URI server) throws IOException {
+    String own;
+    try {
+      own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA));
+    } catch (IOException e) {
+      if (new Proxies(environment()).proxyFor(server).isEmpty()) {
+        throw e;
+      }
+      throw new IOException(
+          e.getMessage()
+              + ". An agent uses no proxy, so a site that has only a proxy is unsupported;"
+              + " connect it with a VPN",
+          e);
+    }
+    return agent.get(SettingsFile.HOST).isEmpty() ? own : agent.get(SettingsFile.HOST);
+  }
+
+  private JoinToken token(String tokenText) throws IOException, CommandFailure {
+    String text =
+        tokenText.equals("-")
+            ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
+            : tokenText;
+    Optional<NewerReleaseException> newer = LaterPrefix.of(text.strip(), "sl1.");
+    if (newer.isPresent()) {
+      throw UpgradeNeededException.toRead("the token", newer.get());
+    }
+    lineKey = RecoveryKey.inToken(text);
+    return JoinToken.parse(lineKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
+        .orElseThrow(
+            () ->
+                CommandFailure.usage(
+                    "--token: is not a join token; copy the whole line of 'sealift region add'"
+                        + " again"));
+  }
+
+  private void fetchCertificate(URI server, JoinToken token, Path directory)
+      throws IOException, InterruptedException, CommandFailure {
+    if (host != null || !options.given().values().isEmpty()) {
+      throw CommandFailure.usage("--certificate-only: writes no settings, so it takes none");
+    }
+    if (lineKey.isPresent()) {
+      throw CommandFailure.usage(
+          "--certificate-only: restores no key ring; use a line that was made without"
+              + " --recovery-key");
+    }
+    SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
+    JoinStatusJson status = client.status();
+    key.certify(client);
+    printout.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
+    printout.line(
+        "%s has a certificate for the agents of region %s.".formatted(directory, status.region()));
+  }
+
+  private void join(MachineLayout layout, URI server, JoinToken token)
+      throws IOException, InterruptedException, CommandFailure {
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    options.given().applyTo(List.of(agent));
+    setHost(agent);
+    StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
+    SiteKey key = SiteKey.of(layout.agentCertificate(), token);
+    JoinClient client = JoinClient.connect(server, token, key.key(), environment());
+    JoinStatusJson status = client.status();
+    requireSameCluster(layout, agent, status.region().value(), client.authorities());
+    configure(agent, status, token);
+    String address = address(agent, server);
+    agent.requireFreePorts();
+    RecoveryPin pin = RecoveryPin.of(agent, client.recoveryKeys(), force).checked();
+    List<String> lost =
+        store.check(1, new RegionFit(agent, status, force, lineKey.isPresent())::lostParts);
+    Optional<JoinedLogin> login = Optional.empty();
+    if (status.imagesOf().isPresent()) {
+      try (ActingUser.Scope root = ActingUser.enterRoot()) {
+        login =
+            Optional.of(
+                JoinedLogin.of(environment(), layout, status.region().value(), printout::line));
+        client = client.asking(login.get().prepare(token));
+      }
+    }
+
+    layout.createDirectories(agent.directories());
+    layout.createCertificateDirectories(List.of(MachineLayout.AGENT));
+    if (!key.hasCertificate()) {
+      key.certify(client);
+    }
+
+    Optional<Saved> saved =
+        login.isPresent()
+            ? save(login.get(), server, client, status.imagesOf().orElseThrow())
+            : Optional.empty();
+    store.save(printout::line);
+    if (lineKey.isPresent()) {
+      KeyRingPart.of(
+              status.region(),
+              store.settings(),
+              Path.of(agent.get(SettingsFile.KEY_RING)),
+              Path.of(agent.get(SettingsFile.STORE)))
+          .takeOver(client.keyRing(lineKey.get()), change -> printout.line("Key ring: " + change));
+    }
+    pin.save(printout);
+    agent.save();
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      finish(new SystemServices(layout), agent, address, client, lost, saved);
+    }
+  }
+
+  private Optional<Saved> save(JoinedLogin login, URI server, JoinClient client, AccountId account)
+      throws IOException, InterruptedException, CommandFailure {
+    Optional<String> id = client.accessKeyId();
+    if (id.isEmpty()) {
+      printout.line(
+          "warning: no login was saved, because this token's access key is disabled, or another"
+              + " user has it. At the server, check 'sealift account list', and get a new line with"
+              + " 'sealift region add'.");
+      return Optional.empty();
+    }
+    AccessKey key = new AccessKey(id.get(), client.login().orElseThrow().secret());
+    return Optional.of(
+        new Saved(
+            login,
+            ActingUser.asRoot(() -> login.save(server, client.authorities(), key)),
+            account));
+  }
+
+  private void requireSameCluster(
+      MachineLayout layout, SettingsFile agent, String region, List<X509Certificate> authorities)
+      throws IOException, CommandFailure {
+    if (!agent.isNew() && !agent.get(SettingsFile.REGION).equals(region)) {
+      throw CommandFailure.refused(
+          "this machine is an agent of region %s, but the token is for %s; run this command at the new site"
+              .formatted(agent.get(SettingsFile.REGION), region));
+    }
+    RoleCertificate old = layout.agentCertificate();
+    if (!force && old.isPresent() && !old.isSignedBy(authorities)) {
+      throw CommandFailure.refused(
+          "%s has a certificate of another cluster; if it is the same cluster with a new authority, add --force"
+              .formatted(old.directory()));
+    }
+  }
+
+  private void configure(SettingsFile agent, JoinStatusJson status, JoinToken token)
+      throws IOException, CommandFailure {
+    RegionId region = status.region();
+    if (!options.given().has(SettingsFile.KAFKA)) {
+      agent.set(SettingsFile.KAFKA, status.kafka());
+    }
+    agent.nameAgent(region, AgentId.of(region, token.id().substring(0, ID_CHARACTERS)));
+  }
+
+  private void finish(
+      SystemServices services,
+      SettingsFile agent,
+      String address,
+      JoinClient client,
+      List<String> lost,
+      Optional<Saved> saved)
+      throws IOException, InterruptedException, CommandFailure {
+    String region = agent.get(SettingsFile.REGION);
+    String agentId = agent.get(SettingsFile.AGENT_ID);
+    boolean runs = services.canStart() && lost.isEmpty();
+    Optional<List<LinkJson>> links = Optional.empty();
+    Optional<List<String>> start = Optional.empty();
+    if (services.canStart()) {
+      printout.line("Starting the agent ...");
+      if (runs) {
+        services.run("restart", agent, () -> JoinClient.runs(client.status().agents(), agentId));
+      } else {
+        services.restartInBackground(agent);
+      }
+    }
+    printout.line(
+        "This machine has joined region %s, as agent %s at %s."
+            .formatted(region, agentId, address));
+    if (runs) {
+      links = Optional.of(printLinks(client, region));
+    } else if (!services.canStart()) {
+      start = Optional.of(services.printCommands(spec().root().name(), List.of(agent), printout));
+    }
+    for (String part : lost) {
+      printout.line(
+          "The agent stops until the %s is back, or an administrator gives it up: %s"
+              .formatted(
+                  part.replace('-', ' '), program().command("region accept-" + part, region)));
+    }
+    Optional<String> context = Optional.empty();
+    if (saved.isPresent()) {
+      JoinedLogin login = saved.get().login();
+      if (runs) {
+        login.awaitSite(saved.get().settings());
+      }
+      login.describe(saved.get().account());
+      context = Optional.of(login.context());
+    }
+    printout.result(new Joined(region, agentId, address, runs, links, start, context));
+  }
+
+  private List<LinkJson> printLinks(JoinClient client, String region)
+      throws IOException, InterruptedException {
+    Retries retries = new Retries(Backoff.REQUEST, LINK_TIMEOUT);
+    List<LinkJson> links = client.status().links();
+    while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
+        && !retries.isOver()) {
+      retries.pause();
+      links = client.status().links();
+    }
+    LinkTable.print(links, printout);
+    if (links.stream()
+        .anyMatch(link -> link.problem().isPresent() && link.source().value().equals(region))) {
+      printout.line(
+          "%s can receive images. It needs open ports only to send them.".formatted(region));
+    }
+    return links;
+  }
+}

@@ -1,0 +1,326 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.broker.FreePort;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.SystemServices;
+import io.sealift.cli.terminal.Printout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellWord;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.model.AgentId;
+import io.sealift.model.IdFormat;
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.MachineAddresses;
+import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.Principals;
+import io.sealift.operations.backup.PinnedRecoveryKey;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.Loopback;
+import io.sealift.security.authority.CertificateDirectory;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The settings and certificates of a cluster's first site, while {@code server init} or {@code up}
+ * changes them. Roles that are set up keep their settings. Confined to one thread.
+ */
+public record ServerSetup(
+    MachineLayout layout,
+    String host,
+    SettingsFile kafka,
+    SettingsFile coordinator,
+    SettingsFile agent) {
+  public static final String API_PORT = "coordinator.port";
+  public static final String REGIONS = "regions";
+
+  /** Reads the site's settings, and fills in those of new roles. Saves nothing. */
+  public static ServerSetup of(MachineLayout layout, String host, RegionId region)
+      throws IOException {
+    SettingsFile kafka = new SettingsFile(Role.KAFKA, layout);
+    SettingsFile coordinator = new SettingsFile(Role.COORDINATOR, layout);
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    if (kafka.isNew()) {
+      kafka.set(BrokerConfig.HOST.name(), host);
+    }
+    if (coordinator.isNew()) {
+      coordinator.set(REGIONS, region);
+      coordinator.set("kafka.replication-factor", 1);
+      coordinator.set(AuthoritySettings.DIRECTORY.name(), layout.certificates());
+    }
+    if (agent.isNew()) {
+      agent.set(SettingsFile.HOST, host);
+    }
+    agent.nameAgent(region, AgentId.of(region, 1));
+    return new ServerSetup(layout, host, kafka, coordinator, agent);
+  }
+
+  public List<SettingsFile> roles() {
+    return List.of(kafka, coordinator, agent);
+  }
+
+  /** Applies the settings, and the addresses that follow from their ports. Saves nothing. */
+  public void apply(GivenSettings given) throws IOException, CommandFailure {
+    given.applyTo(roles());
+    derive(given, coordinator, AuthoritySettings.JOIN_URL.name(), url(), API_PORT);
+    for (SettingsFile client : List.of(coordinator, agent)) {
+      derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.PORT.name());
+      derive(given, client, SettingsFile.KAFKA, brokerAddress(), BrokerConfig.LOCAL_PORT.name());
+    }
+    keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
+  }
+
+  /** This machine may be unable to reach its public name, so only other sites use that name. */
+  private void keepKafkaLocal(boolean tellsSites) throws IOException {
+    if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
+      if (Loopback.isLoopback(host)) {
+        return;
+      }
+      kafka.set(BrokerConfig.LOCAL_PORT.name(), FreePort.any());
+    }
+    if (tellsSites && coordinator.get(SettingsFile.KAFKA).equals(brokerAddress())) {
+      coordinator.set(AuthoritySettings.JOIN_KAFKA.name(), brokerAddress());
+    }
+    for (SettingsFile client : List.of(coordinator, agent)) {
+      if (client.get(SettingsFile.KAFKA).equals(brokerAddress())) {
+        client.set(SettingsFile.KAFKA, localBroker());
+      }
+    }
+  }
+
+  private String localBroker() throws IOException {
+    return "localhost:" + kafka.get(BrokerConfig.LOCAL_PORT.name());
+  }
+
+  private static void derive(
+      GivenSettings given, SettingsFile file, String name, String address, String port) {
+    if (!given.has(name) && (file.isNew() || given.has(port))) {
+      file.set(name, address);
+    }
+  }
+
+  /** The region of a machine that is a server already. */
+  public static Optional<RegionId> regionOf(MachineLayout layout) throws IOException {
+    SettingsFile agent = new SettingsFile(Role.AGENT, layout);
+    String region =
+        agent.isNew()
+            ? new SettingsFile(Role.COORDINATOR, layout).get(REGIONS)
+            : agent.get(SettingsFile.REGION);
+    return Optional.of(region).filter(name -> name.matches(IdFormat.NAME)).map(RegionId::new);
+  }
+
+  /** The server with the host that its settings have now. */
+  ServerSetup asSaved() throws IOException {
+    return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
+  }
+
+  /**
+   * Gives the server this host, if it has another one. Its services stop, so that an interrupted
+   * command never leaves them running with the old one.
+   *
+   * @return lines that say what the user must do next; none without a change
+   */
+  public List<String> move(RegionId region, String program)
+      throws IOException, InterruptedException, CommandFailure {
+    String old = asSaved().host();
+    if (old.equals(host)) {
+      return List.of();
+    }
+    requireAuthority();
+    // A broker for this machine alone does not listen at the new address yet.
+    boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
+    // Any other address may be that of a router which forwards only from the outside.
+    if (isSilent && Loopback.isLoopback(host)) {
+      throw CommandFailure.refused(
+          "--host: %s does not lead to this server's Kafka; check the name and the firewall"
+              .formatted(brokerAddress()));
+    }
+    new SystemServices(layout).stop(roles());
+    createCertificates(region, false);
+    replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
+    replaceHost(coordinator, SettingsFile.KAFKA, old);
+    replaceHost(agent, SettingsFile.KAFKA, old);
+    replaceHost(coordinator, AuthoritySettings.JOIN_KAFKA.name(), old);
+    keepKafkaLocal(true);
+    // A repeated command must find the same local port.
+    kafka.save();
+    if (agent.get(SettingsFile.HOST).equals(old)) {
+      agent.set(SettingsFile.HOST, host);
+    }
+    kafka.set(BrokerConfig.HOST.name(), host);
+    // The broker's file is the last one, so an interrupted change is repeated.
+    for (SettingsFile role : List.of(agent, coordinator, kafka)) {
+      role.save();
+    }
+    return List.of(
+        "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
+            .formatted(host, old),
+        "  %s join %s".formatted(program, ShellWord.quoted(url())),
+        "Each hypervisor must log in again, and then repeat its 'image follow' commands."
+            + (isSilent
+                ? "\n%s does not answer from here; check it from another site."
+                    .formatted(brokerAddress())
+                : ""));
+  }
+
+  private boolean brokerAnswers() {
+    try {
+      return !KafkaRoute.ownAddress(brokerAddress()).isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Keeps an address of another machine, such as a proxy. */
+  private void replaceHost(SettingsFile file, String name, String old) throws IOException {
+    String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
+    if (!file.get(name).isEmpty() && !file.get(name).equals(localBroker())) {
+      file.set(name, file.get(name).replaceFirst(pattern, "$1" + Endpoint.inUrl(host)));
+    }
+  }
+
+  /** The address of the API. */
+  public String url() throws IOException {
+    return "https://%s:%s".formatted(Endpoint.inUrl(host), coordinator.get(API_PORT));
+  }
+
+  String brokerAddress() throws IOException {
+    return Endpoint.inUrl(host) + ":" + kafka.get(BrokerConfig.PORT.name());
+  }
+
+  public CertificateDirectory certificates() throws IOException {
+    ConfigKey<Duration> lifetime = AuthoritySettings.LIFETIME;
+    return new CertificateDirectory(
+        layout.certificates(),
+        Instant.now(),
+        lifetime.type().parser().apply(coordinator.get(lifetime.name())));
+  }
+
+  /** The file that clients of the API trust. */
+  public Path authorities() {
+    return layout
+        .certificates()
+        .resolve(Principals.COORDINATOR)
+        .resolve(RoleCertificate.AUTHORITIES);
+  }
+
+  /** The file of the first administrator's access key. */
+  public Path administratorKey() throws IOException {
+    return files().administrator();
+  }
+
+  private CoordinatorFiles files() throws IOException {
+    return new CoordinatorFiles(Path.of(coordinator.get("coordinator.data-directory")));
+  }
+
+  /**
+   * Draws a recovery key, and saves only its public half. The caller must show it at once.
+   *
+   * @param replace whether to give up a present key. Otherwise the result is empty if this machine
+   *     has ever had one, because its sites would refuse a new one
+   */
+  public Optional<RecoveryKey> createRecoveryKey(boolean replace) throws IOException {
+    PinnedRecoveryKey pin = PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
+    if (!replace && (Files.exists(files().recovery()) || Files.exists(pin.directory()))) {
+      return Optional.empty();
+    }
+    RecoveryKey key = RecoveryKey.draw();
+    if (replace) {
+      pin.pin(key.publicHalf());
+    }
+    RecoveryFile.of(key).write(files());
+    return Optional.of(key);
+  }
+
+  public static void printRecoveryKey(String key, Printout printout) {
+    printout.line("Backups are on, and only this recovery key opens them. No machine keeps it,");
+    printout.line("so put it into your password manager now:");
+    printout.line("");
+    printout.line("  " + key);
+    printout.line("");
+  }
+
+  /** Refuses a site whose authority is lost: a new one would lock all other sites out. */
+  public void requireAuthority() throws IOException, CommandFailure {
+    if (!certificates().hasAuthority() && !roles().stream().allMatch(SettingsFile::isNew)) {
+      throw CommandFailure.refused(
+              "%s has the settings of a cluster, but not its authority"
+                  .formatted(layout.settings()))
+          .with(Remedy.restore("if this was the server"));
+    }
+  }
+
+  /** Creates the missing certificates, and renews those that are due. */
+  public void createCertificates(RegionId region, boolean newAuthority) throws IOException {
+    CertificateDirectory certificates = certificates();
+    RoleCertificate ofAgent = layout.agentCertificate();
+    String present = ofAgent.isPresent() ? TlsCertificate.commonNameOf(ofAgent.read()) : "";
+    String agentName = Principals.isAgent(present, region) ? present : Principals.agent(region);
+    if (newAuthority || !certificates.hasAuthority()) {
+      layout.createCertificateDirectories(List.of(CertificateDirectory.AUTHORITY));
+      certificates.createAuthority();
+      certificates.removeOldAuthorities();
+    }
+    List<String> servers = List.of(Principals.broker(1), Principals.COORDINATOR);
+    List<String> names =
+        Stream.concat(
+                servers.stream(),
+                Stream.of(
+                    Principals.ADMIN, Principals.PRODUCER, Principals.MONITOR, MachineLayout.AGENT))
+            .toList();
+    layout.createCertificateDirectories(names);
+    for (String name : names) {
+      String holder = name.equals(MachineLayout.AGENT) ? agentName : name;
+      Set<String> hosts =
+          new TreeSet<>(Principals.hosts(holder, servers.contains(name) ? host : holder));
+      // Sites and users need no change while an earlier name still leads here.
+      if (servers.contains(name) && certificates.role(name).isPresent()) {
+        hosts.addAll(certificates.role(name).hosts());
+      }
+      // Users in the server's own network may be unable to reach its public name.
+      if (name.equals(Principals.COORDINATOR) && !Loopback.isLoopback(host)) {
+        MachineAddresses.list().forEach(own -> hosts.add(own.replaceAll("[\\[\\]]", "")));
+      }
+      certificates.ensure(name, holder, hosts);
+    }
+    certificates.writeAuthorities(names);
+    certificates.renewAll();
+  }
+
+  /**
+   * Gives the agent of a site on this machine the certificate that {@code join} would fetch. Keeps
+   * one that fits, and renews it if it is due.
+   *
+   * @param principal the region's user in Kafka
+   */
+  public void certify(MachineLayout site, RegionId region, String principal) throws IOException {
+    CertificateDirectory certificates = certificates();
+    RoleCertificate role = site.agentCertificate();
+    if (role.isPresent()
+        && certificates.hasIssued(role.read())
+        && TlsCertificate.commonNameOf(role.read()).equals(principal)) {
+      certificates.renew(role);
+    } else {
+      certificates.issue(role, principal, Principals.hosts(principal, Principals.agent(region)));
+    }
+    boolean unused = role.trust(certificates.authorities());
+  }
+}

@@ -1,0 +1,102 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.StoreAndKeySettings;
+import io.sealift.app.layout.StoreChange;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The bucket and the Vault of a machine's agent, while a command sets them up. */
+public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) {
+  /**
+   * Adds the AWS variables of the environment to the agent's settings, which have the options
+   * already. Saves nothing.
+   */
+  public static StoreSetup of(
+      MachineLayout layout,
+      SettingsFile agent,
+      GivenSettings options,
+      Map<String, String> environment)
+      throws IOException, CommandFailure {
+
+    StoreAndKeySettings.requireCurrentFormat(Path.of(agent.get(SettingsFile.STORE)));
+    Map<String, String> given = agent.storeAndKeys();
+    given.keySet().retainAll(options.values().keySet());
+    try {
+      StoreChange change =
+          StoreChange.of(agent.storeAndKeys(), given, environment, layout.s3Credentials());
+      if (change.lacksCredentials()
+          && layout.isPackage()
+          && Stream.of("AWS_SESSION_TOKEN", "AWS_PROFILE").anyMatch(environment::containsKey)) {
+        throw CommandFailure.usage(
+            "the service cannot use your AWS session or profile: set a permanent AWS_ACCESS_KEY_ID"
+                + " and AWS_SECRET_ACCESS_KEY, or add --set s3.credentials-file=FILE");
+      }
+      agent.requireVisible(new StoreAndKeySettings(change.settings()).files().values());
+      change.settings().forEach(agent::set);
+      return new StoreSetup(layout, agent, change);
+    } catch (ConfigException e) {
+      throw invalid(e);
+    }
+  }
+
+  private static CommandFailure invalid(ConfigException cause) {
+    return CommandFailure.usage(String.join("; ", cause.problems()), cause);
+  }
+
+  /** The settings, once they are saved. */
+  public StoreAndKeySettings settings() throws CommandFailure {
+    try {
+      return new StoreAndKeySettings(change.settings());
+    } catch (ConfigException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Tries the servers for this many agents, and then runs the command's own checks. */
+  public <T> T check(int agents, StoreChange.Trial<T, CommandFailure> more)
+      throws IOException, CommandFailure {
+    try {
+      SettingsFile saved = new SettingsFile(Role.AGENT, layout);
+      Optional<StoreAndKeySettings> old =
+          saved.isNew()
+              ? Optional.empty()
+              : Optional.of(new StoreAndKeySettings(saved.storeAndKeys()));
+      return change.tryOut(
+          settings -> {
+            settings.check(new RegionId(agent.get(SettingsFile.REGION)), agents);
+            if (old.isPresent()) {
+              settings.requireStoreOf(
+                  old.get(),
+                  Path.of(saved.get(SettingsFile.STORE)),
+                  Path.of(agent.get(SettingsFile.STORE)));
+            }
+            return more.run(settings);
+          });
+    } catch (ConfigException e) {
+      throw invalid(e);
+    }
+  }
+
+  /** Writes the credentials, and tells the user where the agent gets them. */
+  public void save(Consumer<String> notices) throws IOException {
+    if (change.credentials().isPresent()) {
+      layout.writeSettings(layout.s3Credentials(), change.credentials().get());
+    }
+    change.notice(layout.settings()).ifPresent(notices);
+    if (change.lacksCredentials() && layout.isPackage()) {
+      notices.accept(
+          "No S3 credentials were saved, and a service cannot read ~/.aws. Unless the machine has a"
+              + " role, repeat this with --set s3.credentials-file=FILE.");
+    }
+  }
+}

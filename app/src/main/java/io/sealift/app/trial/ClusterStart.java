@@ -1,0 +1,123 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.run.Foreground;
+import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClusterSignal;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.SavedSites;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RegionApi;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a cluster in this process for a command, and waits until every region has its agents. */
+final class ClusterStart {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClusterStart.class);
+  private static final int UNAUTHORIZED = 401;
+
+  private static final List<String> DEFAULT_REGIONS = List.of("north", "south", "west");
+
+  private ClusterStart() {}
+
+  /** Returns the named regions, else the existing ones, else three for a new directory. */
+  static List<RegionId> regions(TrialLayout layout, List<String> named)
+      throws IOException, CommandFailure {
+    List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
+    for (String name : named.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : named) {
+      regions.add(RegionOption.parse("--regions", name));
+    }
+    return regions;
+  }
+
+  /** Prints lines about the cluster, and logs them. */
+  static Consumer<String> notices(PrintWriter err) {
+    return notice -> {
+      LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
+      err.println("sealift: " + notice);
+      err.flush();
+    };
+  }
+
+  /** Starts the cluster. Problems of a region are printed as lines, then and later. */
+  static TrialCluster start(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Optional<TrialLogin> login,
+      ProgramName program,
+      PrintWriter err)
+      throws IOException, InterruptedException, CommandFailure {
+    try (ClusterSignal starting = ClusterSignal.starting(settings.layout().root())) {
+      Path logs = settings.layout().logs();
+      System.setProperty("sealift.logs", logs.toString());
+      Runnable onLocked =
+          () -> {
+            Foreground.logTo("logback-cluster.xml");
+            starting.set();
+            login.ifPresent(TrialLogin::begin);
+          };
+      TrialCluster cluster = TrialCluster.start(settings, environment, onLocked, notices(err));
+      boolean complete = false;
+      try {
+        login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
+        awaitRegions(cluster, login.map(any -> environment), program, err);
+        cluster.sync();
+        complete = true;
+        return cluster;
+      } finally {
+        if (!complete) {
+          cluster.close();
+        }
+      }
+    } catch (TimeoutException e) {
+      throw CommandFailure.failed(
+          "cannot start: %s; see %s".formatted(e.getMessage(), settings.layout().logs()), e);
+    }
+  }
+
+  /** Saves the sites for the user with this environment, if there is one. */
+  private static void awaitRegions(
+      TrialCluster cluster,
+      Optional<Map<String, String>> user,
+      ProgramName program,
+      PrintWriter err)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      cluster.awaitAgents();
+      if (user.isPresent()) {
+        var unused =
+            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
+                .refresh();
+      }
+      for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
+        if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
+          err.println("sealift: " + problem.message() + ". " + problem.detail().orElse(""));
+          problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
+        }
+      }
+    } catch (RestFailure e) {
+      if (e.status() != UNAUTHORIZED) {
+        throw e;
+      }
+      // Another access key may have replaced this one on purpose.
+      err.println(
+          "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
+              .formatted(cluster.administratorKeyFile()));
+    }
+    err.flush();
+  }
+}

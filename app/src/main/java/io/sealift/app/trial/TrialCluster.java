@@ -1,0 +1,327 @@
+package io.sealift.app.trial;
+
+import io.sealift.agent.RegionAgent;
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.StoreException;
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.layout.SavedFiles;
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.setup.StoreSetup;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterSignal;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.Coordinator;
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.account.AccessKeyFile;
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.telemetry.Telemetry;
+import io.sealift.security.signature.AccessKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Runs the roles of a trial's sites in this process, from their settings files. If it is started
+ * again in the same directory, it has its previous state, also after {@code kill -9}.
+ */
+public final class TrialCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Map<AgentId, RegionAgent> agents = new ConcurrentHashMap<>();
+  private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
+  private final TrialSettings settings;
+  private final Consumer<String> notices;
+  private final WaitingRegions waiting;
+  private final TrialSites sites;
+  private final Coordinator coordinator;
+  private final int loopbackPort;
+
+  private TrialCluster(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Runnable onLocked,
+      Consumer<String> notices)
+      throws IOException, InterruptedException, TimeoutException, CommandFailure {
+    this.settings = settings;
+    this.notices = notices;
+    this.waiting = new WaitingRegions(notices, this::regionStopped);
+    boolean started = false;
+    try {
+      sites = lockAndPlan(environment);
+      onLocked.run();
+      sites.save(notices);
+      if (sites.hasBroker()) {
+        opened(BrokerConfig.of(sites.server().kafka().read(Map.of())).start());
+      }
+      CoordinatorSettings own = CoordinatorSettings.of(sites.server().coordinator().read(Map.of()));
+      loopbackPort = own.loopbackPort().orElseThrow();
+      coordinator =
+          opened(
+              Coordinator.start(
+                  own,
+                  opened(new Telemetry()),
+                  reason -> {},
+                  SavedFiles.of(own, settings.layout())));
+      opened(ClusterSignal.listening(settings.layout().root(), loopbackPort).set());
+      startAgents();
+      AtomicFile.writePrivate(
+          settings.layout().clientFile(),
+          ClientSettings.ENDPOINT
+              + "="
+              + endpoint()
+              + "\n"
+              + AccessKeyFile.lines(administratorKey()));
+      started = true;
+    } finally {
+      if (!started) {
+        close();
+      }
+    }
+  }
+
+  /**
+   * Starts the cluster, and returns when its API is available. If a region's store or key ring is
+   * missing, the region has no agents, and the other regions work without it. If its S3 server or
+   * Vault fails, its agents start as soon as the server works.
+   *
+   * @param environment has the AWS variables for a new bucket
+   * @param onLocked runs once the directory is private and locked, so a log may be opened there
+   * @param notices receives lines for the user, at the start or later; on any thread
+   */
+  public static TrialCluster start(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Runnable onLocked,
+      Consumer<String> notices)
+      throws IOException, InterruptedException, TimeoutException, CommandFailure {
+    return new TrialCluster(settings, environment, onLocked, notices);
+  }
+
+  /** A new directory is locked last, so that a mistake in the options leaves nothing behind. */
+  private TrialSites lockAndPlan(Map<String, String> environment)
+      throws IOException, CommandFailure {
+    TrialLayout layout = settings.layout();
+    TrialAccess access = new TrialAccess(layout);
+    access.requireOwner();
+    layout.requireCurrentFormat();
+    if (layout.server().isEmpty()) {
+      TrialSites planned = new TrialSites(settings, environment);
+      opened(access.lock());
+      return planned;
+    }
+    opened(access.lock());
+    for (RegionId region : layout.regions()) {
+      layout.site(region).followMove();
+    }
+    return new TrialSites(settings, environment);
+  }
+
+  /** Returns when every region has its agents, except the {@link #stoppedRegions}. */
+  public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
+    for (Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+        !retries.isOver();
+        retries.pause()) {
+      Set<RegionId> missing = new HashSet<>(settings.regions());
+      missing.removeAll(stoppedRegions());
+      client().call(RegionApi.LIST_REGIONS).regions().stream()
+          .filter(region -> region.agents() >= settings.agentsPerRegion())
+          .forEach(region -> missing.remove(region.region()));
+      if (missing.isEmpty()) {
+        return;
+      }
+    }
+    throw CommandFailure.failed(
+        "not every region has its agents after %d s; see %s"
+            .formatted(TIMEOUT.toSeconds(), settings.layout().logs()));
+  }
+
+  /** A client of the administrator, without TLS. */
+  public ApiClient client() {
+    return new ApiClient(new ClientSettings(URI.create(endpoint()), administratorKey()), TIMEOUT);
+  }
+
+  /** The regions that have no agents, because they were removed or their storage fails. */
+  public Set<RegionId> stoppedRegions() {
+    Set<RegionId> all = new HashSet<>(waiting.regions());
+    all.addAll(stopped);
+    return all;
+  }
+
+  /** Makes a restart after a power cut possible. Kafka syncs its records, but no other files. */
+  void sync() throws IOException {
+    if (sites.hasBroker()) {
+      for (Path directory : sites.server().kafka().directories()) {
+        Directories.syncAll(directory);
+      }
+    }
+  }
+
+  /** The address of the API and the console without TLS, as {@code http://host:port}. */
+  public String endpoint() {
+    return "http://%s:%d".formatted(TrialSites.HOST, loopbackPort);
+  }
+
+  /** The administrator's login, with TLS. */
+  public ClientSettings login() {
+    return new ClientSettings(
+        URI.create("https://%s:%d/".formatted(TrialSites.HOST, coordinator.port())),
+        administratorKey(),
+        Optional.of(sites.server().authorities()));
+  }
+
+  /** The address of the coordinator's metrics. It stays the same after a restart, if it is free. */
+  public String metrics() {
+    return "http://%s:%d/metrics".formatted(TrialSites.HOST, coordinator.metricsPort());
+  }
+
+  /** The address of a running agent's metrics. */
+  public String metrics(AgentId agent) {
+    return "https://%s/metrics"
+        .formatted(Objects.requireNonNull(agents.get(agent), agent.value()).managementEndpoint());
+  }
+
+  /** Stops a running agent, so that another process can take its place. */
+  public void stopAgent(AgentId agent) {
+    Objects.requireNonNull(agents.remove(agent), agent.value()).close();
+  }
+
+  String kafkaServers() throws IOException {
+    return sites.kafkaServers();
+  }
+
+  public AccessKey administratorKey() {
+    return coordinator.administratorKey();
+  }
+
+  /** Empty if the cluster has one. */
+  Optional<RecoveryKey> createRecoveryKey() throws IOException {
+    return sites.server().createRecoveryKey(false);
+  }
+
+  Path administratorKeyFile() throws IOException {
+    return sites.server().administratorKey();
+  }
+
+  private void startAgents() throws IOException, CommandFailure {
+    List<Runnable> starts = new ArrayList<>();
+    for (RegionId region : settings.regions()) {
+      Region known = coordinator.region(region);
+      if (known.isRemoved()) {
+        regionStopped(region, "it was removed; to add it again: sealift region add " + region);
+        continue;
+      }
+      StoreSetup site = sites.agent(region);
+      sites.server().certify(site.layout(), region, known.principal());
+      List<Runnable> ofRegion = new ArrayList<>();
+      for (int number = 1; number <= settings.agentsPerRegion(); number++) {
+        RegionAgentSettings agent = agentSettings(site, region, number);
+        Telemetry telemetry = opened(new Telemetry());
+        ofRegion.add(() -> startAgent(agent, telemetry));
+      }
+      WaitingRegions.Start start = new WaitingRegions.Start(region, site.settings(), ofRegion);
+      starts.add(() -> AllAtOnce.run(waiting.canStartNow(start) ? ofRegion : List.of()));
+    }
+    parts.push(
+        () ->
+            AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
+    // Closed before the agents, so that none starts after them.
+    parts.push(waiting);
+    try {
+      AllAtOnce.run(starts);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** Further agents of a region use the first one's file, but have their own id and files. */
+  private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)
+      throws CommandFailure {
+    Map<String, String> own = new HashMap<>();
+
+    if (number > 1) {
+      Path data = site.layout().data();
+      own.put(SettingsFile.AGENT_ID, AgentId.of(region, number).value());
+      own.put("log.audit-file", data.resolve("audit/region-agent-" + number + ".jsonl").toString());
+      if (site.settings().bucket().isPresent()) {
+        own.put(SettingsFile.STORE, data.resolve("scratch-" + number).toString());
+      }
+    }
+    // All agents stop together, so none needs to finish its work for another one.
+    return RegionAgentConfig.of(site.agent().read(own)).withoutStopGrace();
+  }
+
+  private void startAgent(RegionAgentSettings agent, Telemetry telemetry) {
+    try {
+      RegionAgent started = RegionAgent.start(agent, telemetry);
+      started.failure().thenAccept(reason -> regionStopped(agent.region(), reason));
+      agents.put(agent.agentId(), started);
+    } catch (StoreException | KmsException e) {
+      regionStopped(agent.region(), String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Reports a region once, not for each of its agents. */
+  private void regionStopped(RegionId region, String reason) {
+    if (stopped.add(region)) {
+      notices.accept("region %s has no agent: %s".formatted(region, reason));
+    }
+  }
+
+  private <T extends AutoCloseable> T opened(T part) {
+    parts.push(part);
+    return part;
+  }
+
+  /** Stops the agents first and the broker last. */
+  @Override
+  @SuppressWarnings(
+      "IllegalCatch") // AutoCloseable declares no narrower type, and all parts must be closed.
+  public void close() throws IOException {
+    IOException failure = null;
+    while (!parts.isEmpty()) {
+      try {
+        parts.pop().close();
+      } catch (Exception e) {
+        if (failure == null) {
+          failure = new IOException("cannot stop the cluster: " + e.getMessage(), e);
+        } else {
+          failure.addSuppressed(e);
+        }
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.cli.terminal.ProgramName;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Makes a trial the cluster of the user's commands, and says so if they used another one. A failure
+ * stops no cluster, because {@code --dir} needs no login. Confined to one thread.
+ */
+final class TrialLogin {
+  private final Map<String, String> environment;
+  private final TrialLayout trial;
+  private final ProgramName program;
+  private final Consumer<String> notices;
+  private Optional<String> context = Optional.empty();
+
+  TrialLogin(
+      Map<String, String> environment,
+      TrialLayout trial,
+      ProgramName program,
+      Consumer<String> notices) {
+    this.program = program;
+    this.environment = environment;
+    this.trial = trial;
+    this.notices = notices;
+  }
+
+  /** From now on, commands wait for the start, and do not go to the previous cluster. */
+  void begin() {
+    save(Map.of());
+    if (context.isEmpty()) {
+      return;
+    }
+    new TrialAccess(trial).mark(environment).ifPresent(notices);
+    Optional<Path> named = ClusterFinder.namedDirectory(environment).map(Path::toAbsolutePath);
+    if (!named.equals(Optional.of(trial.root().toAbsolutePath()))) {
+      new ClusterFinder(environment).overriding(context.get()).ifPresent(notices);
+    }
+  }
+
+  /** Adds the address and the access key, after a {@link #begin} that has worked. */
+  void complete(ClientSettings login, String console) {
+    if (context.isPresent()) {
+      Map<String, String> variables = new HashMap<>(login.variables());
+      variables.put(ClientSettings.CONSOLE, console);
+      save(variables);
+    }
+  }
+
+  /** The name of the saved login. */
+  Optional<String> context() {
+    return context;
+  }
+
+  private void save(Map<String, String> variables) {
+    try {
+
+      SavedContexts contexts = SavedContexts.of(environment);
+      String name = contexts.saveTrial(trial.root(), variables);
+      context = Optional.of(name);
+      contexts
+          .current()
+          .filter(previous -> !previous.equals(name))
+          .ifPresent(
+              previous ->
+                  notices.accept(
+                      "commands now use this cluster (context %s) in place of %s; to go back: %s"
+                          .formatted(name, previous, program.command("context use", previous))));
+    } catch (IOException | CommandFailure e) {
+      context = Optional.empty();
+      notices.accept(
+          "cannot save a login (%s): name this cluster with --dir or SEALIFT_DIR"
+              .formatted(e.getMessage()));
+    }
+  }
+}

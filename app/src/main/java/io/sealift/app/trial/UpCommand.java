@@ -1,0 +1,186 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.run.Foreground;
+import io.sealift.app.setup.ServerSetup;
+import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.command.TerminalCommand;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.KafkaVersion;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.runtime.config.ByteSize;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code up}: a whole cluster in the foreground. */
+@Command(
+    name = "up",
+    description = {
+      "Start a cluster on this machine, and run it until Ctrl-C.",
+      "It sets up a site for each region, and logs you in. Your images stay in its directory. The"
+          + " next 'up' continues with them."
+    })
+public final class UpCommand extends Subcommand {
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Directory of the cluster; by default SEALIFT_DIR or .sealift.")
+  private @Nullable Path directory;
+
+  @Option(
+      names = "--regions",
+      split = ",",
+      paramLabel = "REGION",
+      description = "Names of the regions; by default the existing ones, or north,south,west.")
+  private List<String> regions = List.of();
+
+  @Option(
+      names = {"-p", "--port"},
+      defaultValue = "0",
+      paramLabel = "PORT",
+      description = "Port of the console and the API without TLS; by default any free port.")
+  private int port;
+
+  @Option(
+      names = "--kafka",
+      paramLabel = "HOST:PORT",
+      description =
+          "Use this Kafka, "
+              + KafkaVersion.NEEDED
+              + " or newer; by default the cluster starts its own.")
+  private @Nullable String kafka;
+
+  @Option(
+      names = "--kafka-clear-text",
+      description = "Connect to a Kafka on another machine without TLS.")
+  private boolean clearText;
+
+  @Option(
+      names = "--agents",
+      defaultValue = "1",
+      paramLabel = "N",
+      description = "Agents in each region; by default 1.")
+  private int agents;
+
+  @Option(
+      names = "--disk-reserve",
+      paramLabel = "SIZE",
+      converter = ByteCount.class,
+      description = "Disk space that copies and imports leave free; by default 256MiB.")
+  private @Nullable Long diskReserve;
+
+  @Mixin private UpStoreOptions stores = new UpStoreOptions();
+
+  /** Scripts wait for a line that starts with the first field. */
+  private record Ready(
+      boolean ready,
+      String endpoint,
+      String tlsEndpoint,
+      String metrics,
+      String kafka,
+      String dir,
+      Optional<String> recoveryKey) {}
+
+  @Override
+  protected void run() throws IOException, InterruptedException, CommandFailure {
+    Optional<Path> named =
+        Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment()));
+    Path root = named.orElse(TrialLayout.DEFAULT);
+    TrialLayout layout = new TrialLayout(root);
+    if (named.isEmpty()) {
+      new TrialAccess(layout).requireMarkedOrNew(environment());
+    }
+    if (!Role.configuredIn(root).isEmpty()) {
+      throw CommandFailure.usage(
+          "%s belongs to an installed site: start its services, or name another directory"
+              .formatted(root));
+    }
+    TrialSettings settings = settings(layout);
+    if (kafka != null) {
+      requireReachable(kafka);
+      if (!clearText && !KafkaSettings.isPrivate(kafka, Map.of())) {
+        throw CommandFailure.usage(
+            "--kafka: the connection to %s would not be encrypted: allow it with --kafka-clear-text,"
+                    .formatted(kafka)
+                + " or run the roles separately with TLS");
+      }
+      // An existing trial may have credentials in its settings. Its coordinator checks the version.
+      if (layout.server().isEmpty()) {
+        KafkaVersion.require(KafkaSettings.of(kafka));
+      }
+    }
+
+    if (TerminalCommand.isTerminal(environment())) {
+      err().println("Starting Sealift. This takes up to a minute.");
+      err().flush();
+    }
+    TrialLogin login =
+        new TrialLogin(environment(), layout, program(), ClusterStart.notices(err()));
+    TrialCluster cluster =
+        ClusterStart.start(settings, environment(), Optional.of(login), program(), err());
+    Optional<String> recoveryKey = cluster.createRecoveryKey().map(RecoveryKey::text);
+    printout.result(
+        new Ready(
+            true,
+            cluster.endpoint(),
+            "https://" + cluster.login().endpoint().getAuthority(),
+            cluster.metrics(),
+            cluster.kafkaServers(),
+            root.toString(),
+            recoveryKey));
+    List<RegionId> running =
+        settings.regions().stream()
+            .filter(region -> !cluster.stoppedRegions().contains(region))
+            .toList();
+    new FirstSteps(
+            spec().root().name(),
+            root,
+            cluster.endpoint(),
+            cluster.metrics(),
+            running,
+            login.context())
+        .lines()
+        .forEach(printout::line);
+    recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
+    Foreground.run(cluster, err());
+  }
+
+  private TrialSettings settings(TrialLayout layout) throws IOException, CommandFailure {
+    List<RegionId> all = ClusterStart.regions(layout, regions);
+    try {
+      return new TrialSettings(
+          layout,
+          all,
+          port,
+          Optional.ofNullable(kafka),
+          agents,
+          Optional.ofNullable(diskReserve).map(ByteSize::new),
+          stores.given(all));
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--" + e.getMessage(), e);
+    }
+  }
+
+  private static void requireReachable(String servers) throws IOException, CommandFailure {
+    try {
+      KafkaRoute.ownAddress(servers);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
+    }
+  }
+}

@@ -1,0 +1,181 @@
+# shellcheck shell=bash
+# Starts the command line in Java. ./sealift and bin/sealift of the installed program source this file:
+#
+#   java=/usr/lib/sealift/runtime/bin/java   # the Java program
+#   release=25                               # its feature release
+#   library=/usr/lib/sealift/lib             # directory of the jars
+#   . "$library/launch.sh"
+#   launch "$@"
+#
+# The first command saves the program's classes in $library/sealift.jsa, if it may write there. Later commands start
+# several times as fast. An installation runs `sealift version` once as root for this.
+
+# Sets release to the feature release of the Java in a directory, or to nothing. Every JDK has this file. To ask Java
+# itself takes longer than some commands.
+read_release() {
+  local about=
+  read -r -d '' about 2>/dev/null <"$1/release" || true
+  [[ $about =~ JAVA_VERSION=\"([0-9]+) ]] && release=${BASH_REMATCH[1]} || release=
+}
+
+# Sets the array permissions: the options without which newer Javas warn of our libraries.
+library_permissions() {
+  permissions=()
+  # The ciphers, the compression and sparse files need native code.
+  if [ "$release" -ge 22 ]; then permissions+=(--enable-native-access=ALL-UNNAMED); fi
+  # Kafka unmaps its files with sun.misc.Unsafe.
+  if [ "$release" -ge 23 ]; then permissions+=(--sun-misc-unsafe-memory-access=allow); fi
+}
+
+# Whether the libraries can unpack their native code in a directory: it takes writes, and has room and inodes.
+has_room() {
+  local probe=$1/.sealift-$$-$RANDOM enough
+  # Only a write tells, because ext4 may still look writable after an error.
+  mkdir "$probe" 2>/dev/null && rmdir "$probe" || return 1
+  enough=$(stat -f -c '%a * %S >= 16777216 && (%c == 0 || %d >= 32)' "$1" 2>/dev/null) || return 0
+  ((enough))
+}
+
+# Sets the array options, Java's options for a command, and is_server.
+java_options() {
+  is_server=
+  # Newer Javas have a console without a terminal, too, unless it is the old one.
+  options=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Djava.awt.headless=true -Djdk.console=java.base)
+  case "${1-} ${2-}" in
+    "up "* | "demo "* | "coordinator "* | "region-agent "* | "kafka "*)
+      is_server=yes
+      options+=(-Xms256m -Xmx1g -XX:MaxDirectMemorySize=768m)
+      # The second compiler must leave the processor to the first copies: see decision 0038.
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
+    "restore "*)
+      # It decrypts the whole journal, and starts the broker of a stopped cluster.
+      options+=(-Xmx1g -XX:+UseSerialGC) ;;
+    "image serve")
+      is_server=yes
+      # The heap holds 128 MiB of blocks. The whole process stays below 400 MiB.
+      options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC -Dsealift.log.level=INFO)
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
+    "image import" | "image digest" | "image sign" | "image export" | "image follow" | "disk create")
+      # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
+      options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
+      options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
+      # They print their errors themselves, and to start the log takes as long as a short command.
+      options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
+      # Standard output may carry a disk, so Java's own messages must not go there.
+      options+=(-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr)
+      # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
+      options+=(-Djna.platform.library.path=) ;;
+    *)
+      # These commands end before the second compiler's work would pay, and most of the first one's.
+      options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4)
+      # They handle no blocks. Without native ciphers, they also work if nothing can be unpacked into /tmp.
+      options+=(-Dorg.bouncycastle.native.cpu_variant=java) ;;
+  esac
+  # An agent has few and large objects. With G1, it needs more memory, and more processor time at rest.
+  # Java refuses two collectors, so the operator's choice replaces this one.
+  local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
+  if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
+    options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
+  fi
+  # Reading must work on a machine whose disk is read-only or full. Imports would fill the memory with their files.
+  case "${1-} ${2-}" in
+    "region-agent "* | "image export" | "image serve" | "disk "* | "doctor "*)
+      if [[ $chosen != *java.io.tmpdir* ]] && ! has_room /tmp && has_room /dev/shm; then
+        options+=(-Djna.tmpdir=/dev/shm)
+        # The doctor must still see the fault of /tmp.
+        [ "$1" = doctor ] || options+=(-Djava.io.tmpdir=/dev/shm)
+      fi ;;
+  esac
+  # These commands act as the services' user for a while, who could replace native code that is unpacked meanwhile. In a
+  # directory of root, such a library fails instead. The program deletes the directory.
+  local private
+  case "$EUID ${1-}" in
+    "0 join" | "0 server" | "0 restore")
+      if [[ $chosen != *java.io.tmpdir* ]] && private=$(mktemp -d /tmp/sealift-XXXXXXXX 2>/dev/null); then
+        options+=(-Djava.io.tmpdir="$private" -Dsealift.private.tmpdir="$private")
+      fi ;;
+  esac
+  # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
+  case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
+  library_permissions
+  options+=("${permissions[@]}")
+  if [ -s "$library/sealift.jsa" ]; then
+    # Java ignores an archive that does not fit its version or the jars. That is no error for the user.
+    local silent='cds*=off'
+    if [ "$release" -ge 25 ]; then silent+=',aot*=off'; fi
+    options+=(-XX:SharedArchiveFile="$library/sealift.jsa" -Xshare:auto -Xlog:disable "-Xlog:all=error,$silent:stderr")
+  fi
+}
+
+# Sets the array path to Java's options for the class path of a command. Java searches all jars for optional classes and
+# services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
+# they need. The archive fits all class paths that begin with these jars.
+class_path() {
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov}-*.jar)
+  case "${1-}" in
+    image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
+      context | login | version)
+      # These compare and compress blocks, and unpack files.
+      case "${2-}" in
+        import | digest | sign | export | follow | serve | create) jars+=("$library"/{caffeine,hash4j,zstd-jni}-*.jar) ;;
+      esac
+      case "${2-}" in
+        import | digest | sign | follow) jars+=("$library"/{commons-{codec,compress,io,lang3},xz}-*.jar) ;;
+      esac ;;
+    *) jars+=("$library/*") ;;
+  esac
+  path=(-cp "${jars[*]}")
+}
+
+# Saves the program's classes for faster starts.
+archive_classes() {
+  local archive=$library/sealift.jsa new=$library/.sealift.jsa.$$
+  if [ -e "$archive" ] || [ ! -w "$library" ]; then return; fi
+  # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
+  class_path init
+  # The archive fits only commands with the same permissions.
+  library_permissions
+  "$java" "${permissions[@]}" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 \
+    "${path[@]}" io.sealift.app.ClassTraining >/dev/null 2>&1 </dev/null || true
+  class_path version
+  "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
+    "${permissions[@]}" "${path[@]}" >/dev/null 2>&1 </dev/null || true
+  rm -f "$new.list"
+  # An empty file means that this Java cannot do it.
+  [ -e "$new" ] || : >"$new"
+  mv -f "$new" "$archive"
+}
+
+# Runs a command of the program in place of this shell.
+launch() {
+  local options=()
+  archive_classes
+  java_options "$@"
+  # Printed command lines call the program as the user does.
+  if [ "$0" != "$(command -v sealift)" ]; then export SEALIFT_COMMAND=${0/#"$PWD"\//./}; fi
+  launch_java io.sealift.app.Sealift "$@"
+}
+
+# Runs a main class with the array options in place of this shell.
+launch_java() {
+  local run=()
+  # Libraries unpack native code into temporary files. No other user may change them.
+  umask go-w
+  # A program that a script starts in the background ignores SIGINT, and Java keeps that. A cluster must stop at it.
+  if [ -n "$is_server" ] && env --default-signal=INT true 2>/dev/null; then
+    run=(env --default-signal=INT)
+  fi
+  if [ -t 2 ]; then export SEALIFT_TERMINAL=1; fi
+  # In place of a closed standard input, Java would read the first file that it opens itself.
+  [ -e /dev/fd/0 ] || exec </dev/null
+  # Java decodes file names by the locale. Under cron, systemd and ssh there often is none, which allows ASCII only.
+  # The program recognizes a full disk by the system's message, which must be English. To ask for the encoding takes
+  # time, and is seldom needed.
+  case "${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" in
+    C | POSIX | *.UTF-8 | *.utf8) export LC_ALL=C.UTF-8 ;;
+    *) case "$(locale charmap 2>/dev/null)" in ANSI_X3.4-1968 | US-ASCII | UTF-8 | "") export LC_ALL=C.UTF-8 ;; esac ;;
+  esac
+  class_path "${2-}" "${3-}"
+  # shellcheck disable=SC2086 # SEALIFT_JAVA_OPTS holds several words.
+  exec "${run[@]}" "$java" "${options[@]}" ${SEALIFT_JAVA_OPTS:-} "${path[@]}" "$@"
+}

@@ -1,0 +1,195 @@
+package io.sealift.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The script that starts Java, with a program in its place that prints what it was given. */
+@EnabledOnOs(OS.LINUX)
+class LauncherTest {
+  private static final Path REPOSITORY = Path.of("..");
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void makeTheInstallation() throws Exception {
+    Path library = Files.createDirectories(directory.resolve("app/target/lib"));
+    Path shared = Path.of("app/src/main/launcher");
+    Files.createDirectories(directory.resolve(shared));
+    Files.copy(
+        REPOSITORY.resolve(shared).resolve("launch.sh"),
+        directory.resolve(shared).resolve("launch.sh"));
+    Files.createFile(library.resolve(".built"));
+    Files.createDirectory(directory.resolve("bin"));
+    program(
+        "java",
+        """
+        case "$*" in
+          *-XshowSettings*) echo 'java.specification.version = 17' ;;
+          *" import "*) readlink /proc/$$/fd/0 ;;
+          *" region-agent") echo "$*" ;;
+          *) echo $LC_ALL ;;
+        esac
+        """);
+  }
+
+  /**
+   * Java decodes file names by the locale, and cron and systemd have none. The system's messages
+   * are in the locale's language, and a full disk is known by the English one.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"C", "C.utf8", "no_SUCH.UTF-8"})
+  void fileNamesAreUtf8AndMessagesEnglish(String locale) throws Exception {
+    assertThat(printed(locale, "exec bash \"$0\" image list")).isEqualTo("C.UTF-8");
+  }
+
+  /** Otherwise {@code image import -} would import the first file that Java opens. */
+  @Test
+  void aClosedStandardInputIsEmpty() throws Exception {
+    assertThat(printed("C.UTF-8", "exec bash \"$0\" image import - <&-")).isEqualTo("/dev/null");
+  }
+
+  /** Java does not start with two collectors. */
+  @ParameterizedTest
+  @CsvSource({"-Xmx2g, -XX:+UseSerialGC", "-XX:+UseG1GC, -XX:+UseG1GC"})
+  void anAgentHasOneCollector(String options, String collector) throws Exception {
+    String line =
+        printed("C.UTF-8", "SEALIFT_JAVA_OPTS=%s exec bash \"$0\" region-agent".formatted(options));
+
+    assertThat(line.split(" ", -1)).filteredOn(word -> word.endsWith("GC")).containsOnly(collector);
+  }
+
+  @Test
+  void aBuildLeavesNoLibraryOfAnEarlierRelease() throws Exception {
+    Path library = directory.resolve("app/target/lib");
+    Files.delete(library.resolve(".built"));
+    Path old = Files.createFile(library.resolve("kafka-clients-4.3.1.jar"));
+    program("javac", "");
+    program("mvn", "mkdir -p app/target/lib");
+
+    printed("C.UTF-8", "exec bash \"$0\" image list");
+
+    assertThat(old).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, false", "1, true"})
+  void itBuildsOnlyIfASourceIsNewerThanTheLastBuild(int hoursLater, boolean builds)
+      throws Exception {
+    Instant built = Instant.parse("2026-01-01T12:00:00Z");
+    Path sources = directory.resolve("app/src/main");
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.toList()) {
+        Files.setLastModifiedTime(file, FileTime.from(built.plus(Duration.ofHours(hoursLater))));
+      }
+    }
+    Files.setLastModifiedTime(directory.resolve("app/target/lib/.built"), FileTime.from(built));
+    program("javac", "");
+    program("mvn", "touch was-built; mkdir -p app/target/lib");
+
+    printed("C.UTF-8", "exec bash \"$0\" image list");
+
+    assertThat(Files.exists(directory.resolve("was-built"))).isEqualTo(builds);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"region-agent", "coordinator", "kafka", "image serve", "image follow", "status"})
+  void javaKeepsItsProtections(String command) throws Exception {
+    Files.writeString(directory.resolve("app/target/lib/sealift.jsa"), "classes");
+    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.1\"");
+    program("java", "echo \"$*\"");
+
+    String line = printed("C.UTF-8", "exec bash \"$0\" " + command);
+
+    assertThat(line).contains("SharedArchiveFile");
+    assertThat(line)
+        .doesNotContain("BytecodeVerification", "ArchiveRelocationMode", "bootclasspath");
+  }
+
+  @Test
+  void withoutJavaItPrintsTheInstallCommandAndRunsNothing() throws Exception {
+    Files.delete(directory.resolve("bin/java"));
+    program("apt-get", "echo was run");
+    String onlyOwnPrograms =
+        "ln -s $(command -v readlink grep) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
+
+    assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" demo 2>&1"))
+        .contains("java is not installed", "apt-get install")
+        .endsWith("maven");
+  }
+
+  @Test
+  void theCompilerOfAnotherJavaIsNotEnough() throws Exception {
+    Path runtime = Files.createDirectories(directory.resolve("jre/bin")).resolve("java");
+    Files.createSymbolicLink(
+        directory.resolve("bin/java"), Files.move(directory.resolve("bin/java"), runtime));
+    program("javac", "");
+    program("mvn", "");
+    program("apt-get", "");
+
+    assertThat(printed("C.UTF-8", "! bash \"$0\" test 2>&1"))
+        .contains("jre/bin/javac is not installed", "default-jdk-headless");
+  }
+
+  private void program(String name, String script) throws Exception {
+    Path file =
+        Files.writeString(directory.resolve("bin").resolve(name), "#!/bin/sh\n" + script + "\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+  }
+
+  /** What the program says when a shell starts the script, {@code $0}, in this way. */
+  private String printed(String locale, String command) throws Exception {
+    Path launcher = directory.resolve("sealift");
+    Files.copy(REPOSITORY.resolve("sealift"), launcher);
+    ProcessBuilder launch = new ProcessBuilder("bash", "-c", command, launcher.toString());
+    Map<String, String> environment = launch.environment();
+    environment.remove("JAVA_HOME");
+    environment.put("PATH", directory.resolve("bin") + ":" + environment.get("PATH"));
+    environment.put("LC_ALL", locale);
+    Process process = launch.redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    String printed = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    assertThat(process.waitFor()).isZero();
+    return printed;
+  }
+
+  @Test
+  void withoutDockerComposeSaysSoBeforeItBuilds() throws Exception {
+    Path script = Path.of("deploy/compose/cluster");
+    Files.createDirectories(directory.resolve("deploy/compose"));
+    Files.copy(REPOSITORY.resolve(script), directory.resolve(script));
+    Files.delete(directory.resolve("app/target/lib/.built"));
+    String onlyOwnPrograms =
+        "ln -s $(command -v readlink dirname) \"${PATH%%:*}\"; PATH=${PATH%%:*}; ";
+
+    assertThat(printed("C.UTF-8", onlyOwnPrograms + "! $BASH \"$0\" compose up 2>&1"))
+        .startsWith("sealift: Docker is not installed")
+        .hasLineCount(1);
+  }
+
+  @Test
+  void composeNeedsNoJava() throws Exception {
+    Path cluster = Files.createDirectories(directory.resolve("deploy/compose")).resolve("cluster");
+    Files.writeString(cluster, "#!/bin/sh\necho cluster $1\n");
+    assertThat(cluster.toFile().setExecutable(true)).isTrue();
+
+    assertThat(printed("C.UTF-8", "JAVA_HOME=/none bash \"$0\" compose build"))
+        .contains("cluster build");
+  }
+}

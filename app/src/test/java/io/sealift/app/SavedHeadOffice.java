@@ -1,0 +1,49 @@
+package io.sealift.app;
+
+import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupParts;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.message.StrictJson;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes backups as a coordinator does, but without a journal. */
+final class SavedHeadOffice {
+  static final RecoveryKey KEY = RecoveryKey.draw();
+
+  private SavedHeadOffice() {}
+
+  static Path write(Path directory, Map<String, BackupContents> parts) throws IOException {
+    return write(directory, parts, KEY.headOffice());
+  }
+
+  static Path write(Path directory, Map<String, BackupContents> parts, BackupSigner signer)
+      throws IOException {
+    Map<String, BackupContents> all = new HashMap<>(parts);
+    all.put(
+        HeadOfficeBackup.PART,
+        new BackupContents(
+            Map.of(HeadOfficeBackup.RECOVERY, StrictJson.bytes(RecoveryFile.of(KEY)))));
+    var label = new SealedBackup.Label(Optional.empty(), "begun-1", "0".repeat(32), Instant.now());
+    BackupDirectory backups = new BackupDirectory(directory);
+    backups.write(
+        file ->
+            SealedBackup.write(
+                file,
+                label,
+                KEY.publicHalf(),
+                signer,
+                plain -> new BackupParts(all).writeTo(plain, journal -> {})),
+        label.at());
+    return backups.files().get(0);
+  }
+}

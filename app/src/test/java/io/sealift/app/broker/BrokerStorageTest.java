@@ -1,0 +1,16 @@
+package io.sealift.app.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.kafka.server.common.MetadataVersion;
+import org.junit.jupiter.api.Test;
+
+class BrokerStorageTest {
+  /** If a new Kafka breaks this test, see decision 36. Do not change the level here. */
+  @Test
+  void thisKafkaSupportsTheLevelOfTheFirstRelease() {
+    assertThat(MetadataVersion.IBP_4_4_IV2)
+        .isBetween(MetadataVersion.MINIMUM_VERSION, BrokerStorage.LEVEL);
+    assertThat(BrokerStorage.LEVEL.isProduction()).isTrue();
+  }
+}

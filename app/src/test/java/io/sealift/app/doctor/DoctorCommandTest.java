@@ -1,0 +1,140 @@
+package io.sealift.app.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.agent.diagnosis.Notebook;
+import io.sealift.app.Sealift;
+import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.Redaction;
+import io.sealift.runtime.file.AtomicFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The doctor on machines whose services do not run. */
+class DoctorCommandTest {
+  @TempDir Path work;
+  private final Map<String, String> environment = new HashMap<>();
+
+  private String failing(String... arguments) {
+    StringWriter out = new StringWriter();
+    environment.put("XDG_CONFIG_HOME", work.toString());
+    assertThat(
+            Sealift.programFor(environment, InputStream.nullInputStream(), arguments)
+                .setOut(new PrintWriter(out))
+                .execute(arguments))
+        .isEqualTo(1);
+    return out.toString();
+  }
+
+  private String ofAgent(String more) throws IOException {
+    Files.writeString(
+        work.resolve("region-agent.properties"),
+        """
+        agent.id=agent-a
+        agent.region=south
+        kafka.bootstrap-servers=127.0.0.1:1
+        agent.store-directory=WORK/store
+        agent.key-ring-directory=WORK
+        log.audit-file=WORK/audit.jsonl
+        """
+            .concat(more)
+            .replace("WORK", work.toString()));
+    return failing(
+        "doctor", "--dir", work.toString(), "--report", work.resolve("report").toString());
+  }
+
+  @Test
+  void anEmptyMachineIsNotHealthy() {
+    assertThat(failing("doctor", "--dir", work.toString(), "--json"))
+        .contains("\"failed\":1", "found no site");
+    assertThat(work).isEmptyDirectory();
+  }
+
+  @Test
+  void eachFaultHasARemedyAndItsConsequencesAreNotChecked() throws IOException {
+    assertThat(ofAgent("agent.block-port=2"))
+        .containsPattern("FAILED +service .* does not listen\\s+remedy: start it")
+        .containsPattern("FAILED +disk .*store does not exist")
+        .containsPattern("FAILED +port .*Kafka.*refused")
+        .containsPattern("not checked +packet-size")
+        .contains("3 failed");
+  }
+
+  @Test
+  void aRunnerNeedsOnlyVariables() {
+    environment.putAll(
+        Map.of(
+            "SEALIFT_ENDPOINT",
+            "http://127.0.0.1:1",
+            "SEALIFT_ACCESS_KEY_ID",
+            "ak-1",
+            "SEALIFT_ACCESS_KEY_SECRET",
+            "PLANTED"));
+    assertThat(failing("doctor"))
+        .containsPattern("FAILED +port .*the API")
+        .containsPattern("not checked +login");
+  }
+
+  @Test
+  void aFailedUnitHasOnlyTheCauseOfItsLastStart() {
+    assertThat(SystemTools.cause("sealift: no store\nx.service: Failed with result 'exit-code'."))
+        .isEqualTo("no store");
+    assertThat(
+            SystemTools.cause(
+                "Starting\nx.service: Failed to set up mount namespacing\nFailed to start x"))
+        .isEqualTo("x.service: Failed to set up mount namespacing");
+  }
+
+  @Test
+  void brokenSettingsDoNotShowAPastedSecret() throws IOException {
+    assertThat(ofAgent("agent.slot=3\nPLANTED\nMISPLACED4x=y"))
+        .contains("did you mean agent.slots")
+        .doesNotContain("PLANTED");
+    assertThat(work.resolve("report")).content().doesNotContain("PLANTED", "MISPLACED");
+  }
+
+  @Test
+  void theReportHasNoPlantedSecret() throws IOException {
+    environment.putAll(
+        Map.of(
+            "SEALIFT_ACCESS_KEY_SECRET",
+            "PLANTED-1",
+            "HTTPS_PROXY",
+            "http://ci:PLANTED-2@proxy:3128",
+            "SEALIFT_JAVA_OPTS",
+            "-Dx=PLANTED"));
+    Files.writeString(
+        work.resolve("s3"), "[default]\naws_access_key_id=id\naws_secret_access_key=PLANTED-3\n");
+    RecentLog log = new RecentLog();
+    log.add("a server has repeated PLANTED-1 PLANTED-2 PLANTED-3 PLANTED-4");
+    new Notebook(
+            Optional.of(work.resolve("notes-agent-a.json")), log, Redaction::new, Clock.systemUTC())
+        .save();
+
+    assertThat(
+            ofAgent(
+                """
+                s3.url=s3://bucket/south
+                s3.credentials-file=WORK/s3
+                kafka.client.ssl.key.password=PLANTED-4
+                keys.password.command=echo PLANTED-5
+                # the old one was PLANTED-6
+                """))
+        .doesNotContain("PLANTED");
+    assertThat(work.resolve("report"))
+        .content()
+        .contains("agent.region = south", "a server has repeated", "HTTPS_PROXY")
+        .doesNotContain("PLANTED");
+    assertThat(Files.getPosixFilePermissions(work.resolve("report"))).isEqualTo(AtomicFile.PRIVATE);
+  }
+}

@@ -1,8 +1,0 @@
-package io.sealift.api;
-
-/** The permissions of an account. A viewer can only read. Only administrators manage accounts. */
-public enum AccountRole {
-  ADMINISTRATOR,
-  OPERATOR,
-  VIEWER
-}

@@ -1,3 +1,0 @@
-package io.sealift.api;
-
-public record Empty() {}

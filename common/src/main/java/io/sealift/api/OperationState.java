@@ -1,9 +1,0 @@
-package io.sealift.api;
-
-/** Progress of the operation. All states except {@code RUNNING} are final. */
-public enum OperationState {
-  RUNNING,
-  SUCCEEDED,
-  FAILED,
-  CANCELLED
-}

@@ -1,5 +1,0 @@
-/** The cluster's certificate authority, and the directories with the certificates of its roles. */
-@NullMarked
-package io.sealift.authority;
-
-import org.jspecify.annotations.NullMarked;

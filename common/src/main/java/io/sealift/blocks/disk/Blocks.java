@@ -1,0 +1,116 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.BlockBitmap;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HexFormat;
+
+/** Some blocks of one segment of a disk. Immutable. */
+public final class Blocks {
+  private final SnapshotGeometry geometry;
+  private final int segment;
+  private final BitSet numbers;
+
+  /** Copies the numbers, which count from the start of the segment. */
+  public Blocks(SnapshotGeometry geometry, int segment, BitSet numbers) {
+    if (numbers.length() > geometry.blocksIn(segment)) {
+      throw new IllegalArgumentException(
+          "no block %d in segment %d".formatted(numbers.length() - 1, segment));
+    }
+    this.geometry = geometry;
+    this.segment = segment;
+    this.numbers = (BitSet) numbers.clone();
+  }
+
+  /** Reads a {@link #bitmap}, which must name at least one block. */
+  public static Blocks parse(SnapshotGeometry geometry, int segment, String bitmap)
+      throws MessageFormatException {
+    return new Blocks(geometry, segment, BlockBitmap.parse(bitmap, geometry.blocksIn(segment)));
+  }
+
+  /** Reads the next bytes as the result of {@link #encode}, which must name at least one block. */
+  public static Blocks decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
+      throws MessageFormatException {
+    byte[] bitmap =
+        new byte[Math.min(bytes.remaining(), BlockBitmap.bytesFor(geometry.blocksIn(segment)))];
+    bytes.get(bitmap);
+    return parse(geometry, segment, HexFormat.of().formatHex(bitmap));
+  }
+
+  /** Returns the bytes of the {@link #bitmap}. */
+  public byte[] encode() {
+    return HexFormat.of().parseHex(bitmap());
+  }
+
+  public SnapshotGeometry geometry() {
+    return geometry;
+  }
+
+  public int segment() {
+    return segment;
+  }
+
+  /** The numbers of the blocks, in ascending order. */
+  public int[] numbers() {
+    return numbers.stream().toArray();
+  }
+
+  public BitSet toBitSet() {
+    return (BitSet) numbers.clone();
+  }
+
+  /** The blocks as {@link BlockBitmap} writes them. */
+  public String bitmap() {
+    return BlockBitmap.format(numbers, geometry.blocksIn(segment));
+  }
+
+  public boolean isEmpty() {
+    return numbers.isEmpty();
+  }
+
+  public int count() {
+    return numbers.cardinality();
+  }
+
+  public boolean contains(int block) {
+    return numbers.get(block);
+  }
+
+  /** The length of one block of the segment, in bytes. */
+  public int length(int block) {
+    return geometry.blockLength(segment, block);
+  }
+
+  public long bytes() {
+    return numbers.stream().mapToLong(this::length).sum();
+  }
+
+  /** Returns the blocks that are also among the others. */
+  public Blocks and(BitSet others) {
+    BitSet both = toBitSet();
+    both.and(others);
+    return new Blocks(geometry, segment, both);
+  }
+
+  public Blocks without(BitSet others) {
+    BitSet left = toBitSet();
+    left.andNot(others);
+    return new Blocks(geometry, segment, left);
+  }
+
+  /** Returns the first blocks: up to this size, but at least one if there is any. */
+  public Blocks first(long maxBytes) {
+    BitSet first = new BitSet();
+    long bytes = 0;
+    for (int block : numbers()) {
+      bytes += length(block);
+      if (!first.isEmpty() && bytes > maxBytes) {
+        break;
+      }
+      first.set(block);
+    }
+    return new Blocks(geometry, segment, first);
+  }
+}

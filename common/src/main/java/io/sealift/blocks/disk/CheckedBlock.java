@@ -1,0 +1,116 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.security.cipher.BlockHash;
+import java.security.MessageDigest;
+import java.util.Arrays;
+
+/**
+ * A reusable buffer for one block that matches its hash. It is the only form in which a {@link
+ * SegmentWriter} takes data, so nothing is stored or returned unchecked. Used by one thread at a
+ * time.
+ */
+public final class CheckedBlock implements AutoCloseable {
+  private static final int NONE = -1;
+
+  private final byte[] frame;
+  private byte[] decompressed = {};
+  private int number = NONE;
+  private int length;
+  private int frameLength;
+
+  /** Delivers the {@linkplain Frames frame} of one block. */
+  @FunctionalInterface
+  public interface Frame {
+    /** Fills the start of the array. Returns the frame's length, or 0 if there is none. */
+    int readInto(byte[] frame) throws FailureException;
+  }
+
+  /** Creates a buffer for blocks of up to this size. */
+  public CheckedBlock(int blockBytes) {
+    this.frame = new byte[blockBytes];
+  }
+
+  /**
+   * Reads a block. Returns false unless it matches its hash; the buffer is then empty. A block of
+   * zeros never matches, because a disk could otherwise have several digests.
+   */
+  public boolean tryLoad(BlockHashes hashes, int block, Frame source) throws FailureException {
+    number = NONE;
+    length = hashes.blocks().length(block);
+    frameLength = source.readInto(frame);
+    if (frameLength == 0 || frameLength > length) {
+      return false;
+    }
+    if (frameLength < length) {
+      decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
+      if (!Frames.decompress(frame, frameLength, decompressed, length)) {
+        return false;
+      }
+    }
+    byte[] plain = frameLength < length ? decompressed : frame;
+    if (Disk.isZero(plain, length)
+        || !MessageDigest.isEqual(hashes.of(block), BlockHash.of(plain, length))) {
+      return false;
+    }
+    number = block;
+    return true;
+  }
+
+  /** Reads a block, and fails with {@code DIGEST_MISMATCH} unless it matches its hash. */
+  public void load(BlockHashes hashes, int block, Frame source) throws FailureException {
+    if (!tryLoad(hashes, block, source)) {
+      throw new FailureException(
+          FailureCode.DIGEST_MISMATCH,
+          "block %d of segment %d does not match the digest"
+              .formatted(block, hashes.blocks().segment()));
+    }
+  }
+
+  /** The block's number in its segment. */
+  public int number() {
+    requireLoaded();
+    return number;
+  }
+
+  /** The plain bytes are at the start of this array, which must not be kept or changed. */
+  public byte[] plain() {
+    requireLoaded();
+    return isCompressed() ? decompressed : frame;
+  }
+
+  /** The number of plain bytes. */
+  public int length() {
+    return length;
+  }
+
+  /** Whether the block has arrived compressed. Its frame can then be stored as it is. */
+  public boolean isCompressed() {
+    return frameLength < length;
+  }
+
+  /** The frame is at the start of this array, which must not be kept or changed. */
+  public byte[] frame() {
+    requireLoaded();
+    return frame;
+  }
+
+  public int frameLength() {
+    return frameLength;
+  }
+
+  private void requireLoaded() {
+    if (number == NONE) {
+      throw new IllegalStateException("the buffer holds no checked block");
+    }
+  }
+
+  /** Wipes the buffer. It can be used again. */
+  @Override
+  public void close() {
+    number = NONE;
+    Arrays.fill(frame, (byte) 0);
+    Arrays.fill(decompressed, (byte) 0);
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.security.cipher.BlockHash;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * The plain bytes of a disk, which can be read block by block and in any order. A disk fails on
+ * damage, and never answers zeros for it. Used by one thread at a time.
+ */
+public interface Disk extends AutoCloseable {
+  SnapshotGeometry geometry();
+
+  /** At most this many bytes are in blocks with data. Reads no block. */
+  long maxDataBytes();
+
+  /** Returns the blocks of a segment that hold data. All others are zeros. */
+  Blocks dataBlocks(int segment) throws FailureException;
+
+  /** Reads any block of the disk into the start of the array, and returns its length. */
+  int read(int segment, int block, byte[] into) throws FailureException;
+
+  /**
+   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it.
+   */
+  default int readFrame(int segment, int block, byte[] into) throws FailureException {
+    return read(segment, block, into);
+  }
+
+  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. */
+  default BlockHashes hashes(int segment) throws FailureException {
+    return readHashes(segment, (plain, length) -> {});
+  }
+
+  /**
+   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader.
+   */
+  default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)
+      throws FailureException {
+    Blocks blocks = dataBlocks(segment);
+    ByteBuffer hashes = ByteBuffer.allocate(blocks.count() * BlockHash.LENGTH);
+    byte[] plain = new byte[blocks.isEmpty() ? 0 : geometry().blockSizeBytes()];
+    for (int block : blocks.numbers()) {
+      int length = read(segment, block, plain);
+      hashes.put(BlockHash.of(plain, length));
+      reader.accept(plain, length);
+    }
+    Arrays.fill(plain, (byte) 0);
+    return new BlockHashes(blocks, hashes.array());
+  }
+
+  /** Returns those of the wanted blocks that this disk may have at the same place. */
+  default Blocks candidates(BlockHashes wanted) throws FailureException {
+    return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
+  }
+
+  /** Whether the first {@code length} bytes are all zero. */
+  static boolean isZero(byte[] bytes, int length) {
+    // They are if the first one is zero, and they equal themselves shifted by one byte.
+    return length == 0 || (bytes[0] == 0 && Arrays.equals(bytes, 0, length - 1, bytes, 1, length));
+  }
+
+  @Override
+  void close();
+}

@@ -1,0 +1,193 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SortedLists;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.security.cipher.BlockHash;
+import io.sealift.security.signature.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The segments of a disk that hold data, with their blocks and their hashes. The disk's digest is
+ * the hash of this list. So a reader that has checked the list knows where the disk has zeros, and
+ * can check the {@link BlockHashes} of any segment. Immutable.
+ */
+public final class DiskHashes {
+  /** The longest result of {@link #encode} for the geometries of imports: 32 TiB, all with data. */
+  public static final int MAX_BYTES = 10 << 20;
+
+  private static final byte[] LABEL = "sealift disk 1\n".getBytes(StandardCharsets.US_ASCII);
+
+  private final SnapshotGeometry geometry;
+  private final List<Segment> segments;
+  private final DiskDigest digest;
+
+  /** The entry of one segment. It needs much less memory than the hashes of its blocks. */
+  public static final class Segment {
+    private final Blocks blocks;
+    private final byte[] hash;
+
+    private Segment(Blocks blocks, byte[] hash) {
+      this.blocks = blocks;
+      this.hash = hash;
+    }
+
+    public static Segment of(BlockHashes hashes) {
+      return new Segment(hashes.blocks(), hashes.segmentHash());
+    }
+
+    private int number() {
+      return blocks.segment();
+    }
+  }
+
+  /** Takes each segment at most once, in any order. Segments without data may be left out. */
+  public DiskHashes(SnapshotGeometry geometry, Collection<Segment> segments) {
+    this.geometry = geometry;
+    this.segments =
+        segments.stream()
+            .filter(segment -> !segment.blocks.isEmpty())
+            .sorted(Comparator.comparingInt(Segment::number))
+            .toList();
+    MessageDigest sha256 = Hashes.newSha256();
+    sha256.update(LABEL);
+    sha256.update(
+        ByteBuffer.allocate(Long.BYTES + Integer.BYTES + Long.BYTES)
+            .putLong(geometry.sizeBytes())
+            .putInt(geometry.blockSizeBytes())
+            .putLong(geometry.segmentSizeBytes())
+            .array());
+    this.digest = DiskDigest.of(sha256.digest(encode()));
+  }
+
+  /** Reads the result of {@link #encode}. The caller must still {@link #require} its digest. */
+  public static DiskHashes decode(SnapshotGeometry geometry, byte[] encoded)
+      throws MessageFormatException {
+    List<Segment> segments = new ArrayList<>();
+    ByteBuffer bytes = ByteBuffer.wrap(encoded);
+    int previous = -1;
+    while (bytes.hasRemaining()) {
+      int number = bytes.remaining() < Integer.BYTES ? -1 : bytes.getInt();
+      if (number <= previous || number >= geometry.segmentCount()) {
+        throw new MessageFormatException("the list of segments is out of order or range");
+      }
+      Blocks blocks = Blocks.decode(geometry, number, bytes);
+      byte[] hash = new byte[BlockHash.LENGTH];
+      if (bytes.remaining() < hash.length) {
+        throw new MessageFormatException("the list of segments ends too early");
+      }
+      bytes.get(hash);
+      segments.add(new Segment(blocks, hash));
+      previous = number;
+    }
+    return new DiskHashes(geometry, segments);
+  }
+
+  /** Returns the number (4 bytes), the bitmap and the hash of each segment. */
+  public byte[] encode() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    for (Segment segment : segments) {
+      bytes.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(segment.number()).array());
+      bytes.writeBytes(segment.blocks.encode());
+      bytes.writeBytes(segment.hash);
+    }
+    return bytes.toByteArray();
+  }
+
+  public SnapshotGeometry geometry() {
+    return geometry;
+  }
+
+  public DiskDigest digest() {
+    return digest;
+  }
+
+  /**
+   * Returns 32 bytes that only a holder of this disk can compute. The digest does not reveal them,
+   * so a region that only claims the digest does not know them.
+   */
+  public byte[] secret(String purpose) {
+    return Hashes.hmacSha256(Hashes.newSha256().digest(encode()), "sealift secret 1", purpose);
+  }
+
+  /** Returns the blocks of each segment that holds data, in ascending order. */
+  public List<Blocks> dataBlocks() {
+    return segments.stream().map(segment -> segment.blocks).toList();
+  }
+
+  /** Returns the blocks of one segment that hold data. There may be none. */
+  public Blocks dataBlocks(int segment) {
+    return find(segment)
+        .map(found -> found.blocks)
+        .orElseGet(() -> new Blocks(geometry, segment, new BitSet()));
+  }
+
+  /**
+   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. As for
+   * {@link #contains}, none is if that disk has another size.
+   */
+  public List<Blocks> changedSince(DiskHashes older) {
+    if (!geometry.equals(older.geometry)) {
+      return dataBlocks();
+    }
+    return segments.stream()
+        .filter(
+            own ->
+                older
+                    .find(own.number())
+                    .filter(old -> MessageDigest.isEqual(old.hash, own.hash))
+                    .isEmpty())
+        .map(segment -> segment.blocks)
+        .toList();
+  }
+
+  /** The number of bytes in the blocks that hold data. */
+  public long dataBytes() {
+    return segments.stream().mapToLong(segment -> segment.blocks.bytes()).sum();
+  }
+
+  /**
+   * Whether this disk has these blocks in their segment. False for a segment without data, and for
+   * the list of a disk of another size, because its segment may have another number of blocks.
+   */
+  public boolean contains(BlockHashes hashes) {
+    return find(hashes.blocks().segment())
+        .filter(found -> geometry.equals(hashes.blocks().geometry()))
+        .filter(found -> found.blocks.toBitSet().equals(hashes.blocks().toBitSet()))
+        .filter(found -> MessageDigest.isEqual(found.hash, hashes.segmentHash()))
+        .isPresent();
+  }
+
+  /** Fails with {@code DIGEST_MISMATCH} unless this disk has these blocks. */
+  public void require(BlockHashes hashes) throws FailureException {
+    if (!contains(hashes)) {
+      throw new FailureException(
+          FailureCode.DIGEST_MISMATCH,
+          "segment %d does not match the digest".formatted(hashes.blocks().segment()));
+    }
+  }
+
+  /** Fails with {@code DIGEST_MISMATCH} unless this is the list of the disk with that digest. */
+  public void require(DiskDigest expected) throws FailureException {
+    if (!digest.equals(expected)) {
+      throw new FailureException(
+          FailureCode.DIGEST_MISMATCH, "the list of segments does not match the digest");
+    }
+  }
+
+  private Optional<Segment> find(int segment) {
+    return SortedLists.find(segments, Segment::number, segment);
+  }
+}

@@ -1,0 +1,95 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/**
+ * A raw disk in a file. Holes are not read at all, and blocks of zeros are read once. Of a block
+ * with data, only the first bytes are read twice. If the disk is larger than its file, the rest is
+ * zeros. Safe for use by as many threads as its file.
+ */
+public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implements Disk {
+  private static final int PROBE_BYTES = 4 << 10;
+
+  /** The bytes of a file. Positions and lengths count bytes. */
+  public interface Bytes {
+    long sizeBytes();
+
+    /** Fills a range of the array. Fails if the file has become too short. */
+    void read(long position, byte[] into, int offset, int length) throws FailureException;
+
+    /** Returns the first position from this one on that is not in a hole. */
+    default long nextData(long position) {
+      return position;
+    }
+
+    /** Returns the start of the first hole after this position of data, or any later position. */
+    default long endOfData(long position) {
+      return Long.MAX_VALUE;
+    }
+  }
+
+  @Override
+  public long maxDataBytes() {
+    return IntStream.range(0, geometry.segmentCount())
+        .mapToLong(segment -> writtenBlocks(segment).bytes())
+        .sum();
+  }
+
+  /** Returns the blocks of the segment that are not in a hole of the file. Reads no data. */
+  public Blocks writtenBlocks(int segment) {
+    BitSet blocks = new BitSet();
+    long start = geometry.segmentOffset(segment);
+    long end = Math.min(file.sizeBytes(), start + geometry.segmentLength(segment));
+    long data = start < end ? file.nextData(start) : end;
+    while (data < end) {
+      long hole = Math.min(end, file.endOfData(data));
+      int first = (int) ((data - start) / geometry.blockSizeBytes());
+      int last = (int) ((hole - 1 - start) / geometry.blockSizeBytes());
+      blocks.set(first, last + 1);
+      data = hole < end ? file.nextData(hole) : end;
+    }
+    return new Blocks(geometry, segment, blocks);
+  }
+
+  @Override
+  public Blocks dataBlocks(int segment) throws FailureException {
+    Blocks written = writtenBlocks(segment);
+    BitSet zeros = new BitSet();
+    byte[] buffer = new byte[written.isEmpty() ? 0 : geometry.blockSizeBytes()];
+    for (int block : written.numbers()) {
+      long position = geometry.blockOffset(segment, block);
+      int length = written.length(block);
+      int probed = Math.min(PROBE_BYTES, length);
+      zeros.set(
+          block,
+          isZero(position, probed, buffer) && isZero(position + probed, length - probed, buffer));
+    }
+    return written.without(zeros);
+  }
+
+  private boolean isZero(long position, int length, byte[] buffer) throws FailureException {
+    fill(position, buffer, length);
+    return Disk.isZero(buffer, length);
+  }
+
+  @Override
+  public int read(int segment, int block, byte[] into) throws FailureException {
+    int length = geometry.blockLength(segment, block);
+    fill(geometry.blockOffset(segment, block), into, length);
+    return length;
+  }
+
+  private void fill(long position, byte[] into, int length) throws FailureException {
+    int held = (int) Math.max(0, Math.min(length, file.sizeBytes() - position));
+    file.read(position, into, 0, held);
+    Arrays.fill(into, held, length, (byte) 0);
+  }
+
+  /** Leaves the file open for its owner. */
+  @Override
+  public void close() {}
+}

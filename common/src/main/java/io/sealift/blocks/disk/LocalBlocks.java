@@ -1,0 +1,17 @@
+package io.sealift.blocks.disk;
+
+import io.sealift.model.FailureException;
+
+/**
+ * Blocks that a receiver may have already. They prove nothing, so each is checked against its hash.
+ */
+public interface LocalBlocks {
+  /** Returns those of the wanted blocks that may be here, at the same place. */
+  Blocks candidates(BlockHashes wanted) throws FailureException;
+
+  /**
+   * Reads the {@linkplain Frames frame} of a candidate. Returns its length, or 0 if it cannot be
+   * read.
+   */
+  int readFrame(int segment, int block, byte[] into) throws FailureException;
+}

@@ -1,0 +1,83 @@
+package io.sealift.blocks.patch;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/**
+ * Finds pages of a disk by keys: their fingerprints or {@link Anchors}. The first page with a key
+ * stays. May be read by many threads once it is filled.
+ */
+final class PageIndex {
+  static final int BYTES_PER_KEY = 8;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  /** An entry has 7 bytes: 4 for the page's number on the disk, and 3 of the key. */
+  private static final int ENTRY_BYTES = 7;
+
+  private static final long ENTRY_MASK = 0xFF_FFFF_FFFF_FFFFL;
+  private static final long NUMBER_MASK = 0xFFFF_FFFFL;
+
+  /**
+   * A hostile receiver can choose keys with the same place. Honest ones almost never get this far.
+   */
+  private static final int MAX_TRIES = 1024;
+
+  /** All entries, and a byte because a long is read for each of them. An entry of 0 is free. */
+  private final byte[] entries;
+
+  private final int places;
+
+  private int free;
+
+  /** Creates an index for up to this number of keys. */
+  PageIndex(int keys) {
+    this.free = keys;
+    // One place in eight stays free, so that a search ends soon.
+    this.places = (int) (keys * (long) BYTES_PER_KEY / ENTRY_BYTES) + 2;
+    this.entries = new byte[places * ENTRY_BYTES + 1];
+  }
+
+  /** Adds a page, unless another one has its key. The key 0 is not added. */
+  void add(long key, long page) {
+    if (key == 0 || page > NUMBER_MASK) {
+      return;
+    }
+    long mixed = key * Anchors.MIXER;
+    int place = place(mixed);
+    long entry = ((mixed << Integer.SIZE) | page) & ENTRY_MASK;
+    if (place >= 0 && entry(place) == 0 && free > 0) {
+      int at = place * ENTRY_BYTES;
+      LONGS.set(entries, at, ((long) LONGS.get(entries, at) & ~ENTRY_MASK) | entry);
+      free--;
+    }
+  }
+
+  /** Returns the number of a page that probably has this key, or -1. */
+  long find(long key) {
+    int place = place(key * Anchors.MIXER);
+    long entry = place < 0 ? 0 : entry(place);
+    return entry == 0 ? -1 : entry & NUMBER_MASK;
+  }
+
+  private long entry(int place) {
+    return (long) LONGS.get(entries, place * ENTRY_BYTES) & ENTRY_MASK;
+  }
+
+  /** Returns the place of an equal page, or the free place for it, or -1. */
+  private int place(long mixed) {
+    // The upper half of the key chooses the first place, and 3 other bytes are compared.
+    long wanted = (mixed << Integer.SIZE) & ENTRY_MASK;
+    int place = (int) (((mixed >>> Integer.SIZE) * places) >>> Integer.SIZE);
+    for (int tries = 0; tries < MAX_TRIES; tries++) {
+      long entry = entry(place);
+      if (entry == 0 || (entry & ~NUMBER_MASK) == wanted) {
+        return place;
+      }
+      place = place + 1 == places ? 0 : place + 1;
+    }
+    return -1;
+  }
+}

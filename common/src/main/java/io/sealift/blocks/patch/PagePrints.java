@@ -1,0 +1,55 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+
+/**
+ * The fingerprints of the pages of one block, followed by their {@link Anchors} if any bytes may be
+ * reused. A table stores this form, and a receiver sends it.
+ */
+final class PagePrints {
+  private PagePrints() {}
+
+  /** The length for one block of this disk, in bytes. */
+  static int length(SnapshotGeometry geometry, Reuse reuse) {
+    return Pages.count(geometry.blockSizeBytes())
+        * Pages.PRINT_BYTES
+        * (reuse == Reuse.ANY_BYTES ? 2 : 1);
+  }
+
+  /**
+   * Reads a block, and returns its prints. Bytes that cannot be read get none.
+   *
+   * @param plain has the size of a block; the caller must wipe it
+   */
+  static byte[] of(OlderVersion older, long position, byte[] plain, Pages pages, Reuse reuse)
+      throws FailureException {
+    int length = older.read(position, plain, 0, plain.length);
+    int count = Pages.count(plain.length);
+    byte[] prints = new byte[count * Pages.PRINT_BYTES * (reuse == Reuse.ANY_BYTES ? 2 : 1)];
+    for (int page = 0; page < count; page++) {
+      long fingerprint = pages.fingerprint(plain, length, page * Pages.BYTES);
+      put(prints, page, fingerprint);
+      if (reuse == Reuse.ANY_BYTES && fingerprint != Pages.NONE) {
+        put(prints, count + page, Anchors.shortOf(pages, plain, length, page));
+      }
+    }
+    return prints;
+  }
+
+  /** Returns the number at this index. After the end, that is 0. */
+  static long get(byte[] prints, int index) {
+    long value = 0;
+    int end = Math.min(prints.length, (index + 1) * Pages.PRINT_BYTES);
+    for (int at = index * Pages.PRINT_BYTES; at < end; at++) {
+      value = (value << Byte.SIZE) | Byte.toUnsignedInt(prints[at]);
+    }
+    return value;
+  }
+
+  private static void put(byte[] prints, int index, long value) {
+    for (int i = 0; i < Pages.PRINT_BYTES; i++) {
+      prints[(index + 1) * Pages.PRINT_BYTES - 1 - i] = (byte) (value >>> (i * Byte.SIZE));
+    }
+  }
+}

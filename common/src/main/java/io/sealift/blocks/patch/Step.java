@@ -1,0 +1,35 @@
+package io.sealift.blocks.patch;
+
+import java.util.List;
+
+/**
+ * Says where the next bytes of a unit come from.
+ *
+ * @param length in bytes, at least 1
+ * @param from their position in the older version, or {@link #ZEROS}, or {@link #NEW}
+ */
+record Step(int length, long from) {
+  static final long ZEROS = -1;
+
+  /** The bytes are in the unit's zstd frame. */
+  static final long NEW = -2;
+
+  boolean isCopy() {
+    return from >= 0;
+  }
+
+  /** Returns a part of this step. */
+  Step slice(int offset, int bytes) {
+    return new Step(bytes, isCopy() ? from + offset : from);
+  }
+
+  /** Adds this step to a list, or makes the last one longer if this one continues it. */
+  void addTo(List<Step> steps) {
+    int last = steps.size() - 1;
+    if (last >= 0 && steps.get(last).slice(steps.get(last).length, length).equals(this)) {
+      steps.set(last, steps.get(last).slice(0, steps.get(last).length + length));
+    } else if (length > 0) {
+      steps.add(this);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * A part of a patch, which can be applied without the others. {@link UnitPlan} describes its bytes.
+ *
+ * @param blocks the blocks that it produces
+ */
+@SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+public record Unit(Blocks blocks, byte[] bytes) {
+  /** The most plain bytes in the blocks of a unit: 16 usual blocks. */
+  public static final int MAX_PLAIN_BYTES = 8 << 20;
+
+  /** The most old bytes in a unit's dictionary. */
+  static final int MAX_DICTIONARY_BYTES = 6 << 20;
+
+  /** Lengths are multiples of this, so that they say less about the content. */
+  static final int PADDING = 4096;
+
+  /** An interruption loses the unit that is on its way, so this is small. */
+  private static final int NEW_BYTES = 2 << 20;
+
+  /** For the steps, for the dictionary's pages, and for zstd's growth of random bytes. */
+  private static final int PLAN_BYTES = 192 << 10;
+
+  /** The most bytes that a unit does not take from the older version. */
+  static int maxNewBytes(SnapshotGeometry geometry) {
+    return Math.max(NEW_BYTES, geometry.blockSizeBytes());
+  }
+
+  /** The length of the longest unit of this disk, in bytes. */
+  public static int maxBytes(SnapshotGeometry geometry) {
+    return maxNewBytes(geometry) + PLAN_BYTES;
+  }
+
+  /** Returns the bitmap of the blocks, followed by the bytes. */
+  public byte[] encode() {
+    byte[] bitmap = blocks.encode();
+    return ByteBuffer.allocate(bitmap.length + bytes.length).put(bitmap).put(bytes).array();
+  }
+
+  /** Reads the result of {@link #encode}. */
+  public static Unit decode(SnapshotGeometry geometry, int segment, byte[] encoded)
+      throws MessageFormatException {
+    ByteBuffer in = ByteBuffer.wrap(encoded);
+    Blocks blocks = Blocks.decode(geometry, segment, in);
+    return new Unit(blocks, Arrays.copyOfRange(encoded, in.position(), encoded.length));
+  }
+}

@@ -1,0 +1,77 @@
+package io.sealift.blocks.patch;
+
+import com.github.luben.zstd.ZstdDecompressCtx;
+import com.github.luben.zstd.ZstdDictDecompress;
+import com.github.luben.zstd.ZstdException;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.ByteBuffer;
+
+/**
+ * Puts the blocks of units together. It trusts no unit, and its result proves nothing: the caller
+ * must check each block against its hash.
+ *
+ * @param reuse what the sender may use
+ */
+public record UnitApplier(OlderVersion older, Reuse reuse, StopSignal stop) {
+  /**
+   * Returns an array of the buffers, which starts with the unit's blocks, one after the other.
+   *
+   * @throws MessageFormatException if the unit is malformed, exceeds a limit, or uses more of the
+   *     older version than its sender may
+   */
+  public byte[] apply(Unit unit, UnitBuffers buffers)
+      throws FailureException, MessageFormatException {
+    ByteBuffer frame = ByteBuffer.wrap(unit.bytes());
+    UnitPlan plan = UnitPlan.decode(frame, unit.blocks(), reuse);
+    byte[] plain = buffers.plain.zeros((int) unit.blocks().bytes());
+    OlderReads reads = new OlderReads();
+    byte[] dictionary = reads.addDictionary(plan, buffers);
+    int at = 0;
+    for (Step step : plan.steps()) {
+      if (step.isCopy()) {
+        reads.add(step, plain, at);
+      }
+      at += step.length();
+    }
+    reads.run(older, stop);
+
+    ByteBuffer fresh = ByteBuffer.wrap(decompress(frame, plan, dictionary, buffers));
+    at = 0;
+    for (Step step : plan.steps()) {
+      if (step.from() == Step.NEW) {
+        fresh.get(plain, at, step.length());
+      }
+      at += step.length();
+    }
+    return plain;
+  }
+
+  /** In one call, zstd needs no memory for a window, whatever the frame claims. */
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole unit.
+  private static byte[] decompress(
+      ByteBuffer frame, UnitPlan plan, byte[] dictionary, UnitBuffers buffers)
+      throws MessageFormatException {
+    int length = plan.newBytes();
+    byte[] fresh = buffers.fresh.zeros(length);
+    if (length == 0) {
+      return fresh;
+    }
+    try (ZstdDictDecompress old =
+            new ZstdDictDecompress(
+                dictionary, 0, OlderReads.DICTIONARY_START + plan.dictionaryBytes());
+        ZstdDecompressCtx zstd = new ZstdDecompressCtx()) {
+      int got =
+          zstd.loadDict(old)
+              .decompressByteArray(
+                  fresh, 0, length, frame.array(), frame.position(), frame.remaining());
+      if (got != length) {
+        throw new MessageFormatException("a unit of the patch has too few new bytes");
+      }
+      return fresh;
+    } catch (ZstdException e) {
+      throw new MessageFormatException("a unit of the patch has a malformed frame", e);
+    }
+  }
+}

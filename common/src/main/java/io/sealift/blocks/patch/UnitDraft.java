@@ -1,0 +1,112 @@
+package io.sealift.blocks.patch;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import com.github.luben.zstd.ZstdDictCompress;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.StopSignal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A unit that grows block by block, until it is compressed. Confined to one thread. */
+final class UnitDraft {
+  /**
+   * Level 3 takes half the time, and sends a tenth more. A source pays once, and each site saves.
+   */
+  private static final int LEVEL = 9;
+
+  /** For a first import, in which all bytes are new. A core then compresses about 250 MB/s. */
+  private static final int FAST_LEVEL = 3;
+
+  /** 16 MiB, so that the new bytes reach the start of the dictionary. */
+  private static final int WINDOW_LOG = 24;
+
+  private static final int MAX_DICTIONARY_PAGES = Unit.MAX_DICTIONARY_BYTES / Pages.BYTES;
+
+  private final BitSet blocks = new BitSet();
+  private final List<Step> steps = new ArrayList<>();
+  private final NavigableSet<Long> dictionary = new TreeSet<>();
+
+  /** The new bytes, as runs of the maker's buffer. */
+  private final List<Step> fresh = new ArrayList<>();
+
+  private int newBytes;
+
+  /**
+   * One block of the maker's buffer.
+   *
+   * @param start its position in the buffer
+   * @param near old pages that resemble its new bytes
+   */
+  record Block(int number, int start, List<Step> steps, Set<Long> near) {}
+
+  /** Whether the block fits. The first one always does. */
+  boolean hasRoomFor(Block block, SnapshotGeometry geometry) {
+    long morePages = block.near().stream().filter(page -> !dictionary.contains(page)).count();
+    return blocks.isEmpty()
+        || (newBytes + new UnitPlan(List.of(), block.steps()).newBytes()
+                <= Unit.maxNewBytes(geometry)
+            && dictionary.size() + morePages <= MAX_DICTIONARY_PAGES);
+  }
+
+  void add(Block block) {
+    blocks.set(block.number());
+    int at = block.start();
+    for (Step step : block.steps()) {
+      step.addTo(steps);
+      if (step.from() == Step.NEW) {
+        new Step(step.length(), at).addTo(fresh);
+        newBytes += step.length();
+      }
+      at += step.length();
+    }
+    for (long page : block.near()) {
+      if (dictionary.size() < MAX_DICTIONARY_PAGES) {
+        dictionary.add(page);
+      }
+    }
+  }
+
+  BitSet blocks() {
+    return blocks;
+  }
+
+  /**
+   * Returns the unit's bytes.
+   *
+   * @param plain the maker's buffer
+   * @param isFast whether time matters more than bytes
+   */
+  byte[] compress(
+      byte[] plain, OlderVersion older, boolean isFast, UnitBuffers buffers, StopSignal stop)
+      throws FailureException {
+    List<Step> runs = new ArrayList<>();
+    dictionary.forEach(page -> new Step(Pages.BYTES, page * Pages.BYTES).addTo(runs));
+    UnitPlan plan = new UnitPlan(runs, steps);
+    if (newBytes == 0) {
+      return plan.encode(new byte[0], 0);
+    }
+    OlderReads reads = new OlderReads();
+    byte[] old = reads.addDictionary(plan, buffers);
+    reads.run(older, stop);
+    ByteBuffer input = ByteBuffer.wrap(buffers.fresh.zeros(newBytes));
+    fresh.forEach(run -> input.put(plain, (int) run.from(), run.length()));
+    int bound = (int) Zstd.compressBound(newBytes);
+    byte[] frame = buffers.frame.zeros(bound);
+    int level = isFast ? FAST_LEVEL : LEVEL;
+    try (ZstdDictCompress loaded =
+            new ZstdDictCompress(
+                old, 0, OlderReads.DICTIONARY_START + plan.dictionaryBytes(), level);
+        ZstdCompressCtx zstd = new ZstdCompressCtx()) {
+      zstd.setLevel(level).setWindowLog(WINDOW_LOG).loadDict(loaded);
+      return plan.encode(
+          frame, zstd.compressByteArray(frame, 0, bound, input.array(), 0, newBytes));
+    }
+  }
+}

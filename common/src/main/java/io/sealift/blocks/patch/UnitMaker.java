@@ -1,0 +1,180 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+
+/**
+ * Makes the units for changed blocks of a disk. The same blocks and the same older version always
+ * give the same units. Confined to one thread, like its disks.
+ *
+ * @param pages empty without an older version. The units are then only compressed
+ * @param bytes the older version, if the sender has it. Its similar pages then serve as zstd's
+ *     dictionary, so a file that has changed a little costs little
+ */
+public record UnitMaker(
+    Disk newer, Optional<OlderPages> pages, OlderVersion bytes, StopSignal stop) {
+  /**
+   * The old pages on each side of a similar one. Changes move the bytes of a file by a few pages.
+   */
+  private static final int AROUND = 8;
+
+  /** Takes the units of a patch, in the order of their blocks. */
+  @FunctionalInterface
+  public interface Sink {
+    void accept(Unit unit) throws FailureException;
+  }
+
+  /**
+   * Makes units for these blocks, which hold data. It leaves out the blocks that the older version
+   * has at the same place, and those that a unit would not make shorter.
+   *
+   * @param sink is called while no buffers are borrowed
+   */
+  public void make(Blocks blocks, UnitBuffers.Lender lender, Sink sink) throws FailureException {
+    for (Blocks left = blocks; !left.isEmpty(); ) {
+      Blocks window = left.first(Unit.MAX_PLAIN_BYTES);
+      List<Unit> units = new ArrayList<>();
+      lender.lend(buffers -> make(window, buffers, units));
+      for (Unit unit : units) {
+        sink.accept(unit);
+      }
+      left = left.without(window.toBitSet());
+    }
+  }
+
+  private void make(Blocks window, UnitBuffers buffers, List<Unit> units) throws FailureException {
+    byte[] plain = read(window, buffers);
+    UnitDraft draft = new UnitDraft();
+    for (UnitDraft.Block block : search(window, plain)) {
+      if (!draft.hasRoomFor(block, window.geometry())) {
+        finish(draft, window, plain, buffers).ifPresent(units::add);
+        draft = new UnitDraft();
+      }
+      draft.add(block);
+    }
+    finish(draft, window, plain, buffers).ifPresent(units::add);
+  }
+
+  private Optional<Unit> finish(UnitDraft draft, Blocks window, byte[] plain, UnitBuffers buffers)
+      throws FailureException {
+    stop.check();
+
+    Unit unit =
+        new Unit(
+            window.and(draft.blocks()),
+            draft.compress(plain, bytes, pages.isEmpty(), buffers, stop));
+    return unit.bytes().length < unit.blocks().bytes() ? Optional.of(unit) : Optional.empty();
+  }
+
+  private byte[] read(Blocks window, UnitBuffers buffers) throws FailureException {
+    ByteBuffer plain = ByteBuffer.wrap(buffers.plain.zeros((int) window.bytes()));
+    byte[] one = buffers.fresh.zeros(window.geometry().blockSizeBytes());
+    for (int block : window.numbers()) {
+      stop.check();
+      plain.put(one, 0, newer.read(window.segment(), block, one));
+    }
+    return plain.array();
+  }
+
+  /** Searches all blocks together, because moved data lies across their ends. */
+  private List<UnitDraft.Block> search(Blocks window, byte[] plain) throws FailureException {
+    int length = (int) window.bytes();
+    long[] places = places(window);
+    Optional<PageMatcher> matcher =
+        pages.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new PageMatcher(pages.get(), plain, length, places));
+    Deque<Step> steps =
+        new ArrayDeque<>(
+            matcher.map(PageMatcher::steps).orElse(List.of(new Step(length, Step.NEW))));
+    List<UnitDraft.Block> blocks = new ArrayList<>();
+    int start = 0;
+    for (int number : window.numbers()) {
+      List<Step> own = take(steps, window.length(number));
+      Step unchanged = new Step(window.length(number), places[start / Pages.BYTES] * Pages.BYTES);
+      if (!own.equals(List.of(unchanged))) {
+        boolean hasDictionary = matcher.isPresent() && bytes.isPresent();
+        blocks.add(
+            new UnitDraft.Block(
+                number,
+                start,
+                own,
+                hasDictionary ? near(matcher.get(), own, start, places) : Set.of()));
+      }
+      start += window.length(number);
+    }
+    return blocks;
+  }
+
+  /** Returns the number on the disk of each page of the blocks. */
+  private static long[] places(Blocks window) {
+    return Arrays.stream(window.numbers())
+        .mapToObj(
+            block -> {
+              long first = window.geometry().blockOffset(window.segment(), block) / Pages.BYTES;
+              return LongStream.range(first, first + Pages.count(window.length(block)));
+            })
+        .flatMapToLong(numbers -> numbers)
+        .toArray();
+  }
+
+  /** Removes the steps for the next bytes, and returns them. */
+  private static List<Step> take(Deque<Step> steps, int bytes) {
+    List<Step> taken = new ArrayList<>();
+    for (int left = bytes; left > 0; ) {
+      Step step = steps.removeFirst();
+      int length = Math.min(left, step.length());
+      taken.add(step.slice(0, length));
+      if (length < step.length()) {
+        steps.addFirst(step.slice(length, step.length() - length));
+      }
+      left -= length;
+    }
+    return taken;
+  }
+
+  /** Returns the old pages that probably resemble the new bytes of a block. */
+  private static Set<Long> near(PageMatcher matcher, List<Step> steps, int start, long[] places)
+      throws FailureException {
+    Set<Long> near = new TreeSet<>();
+    int at = start;
+    for (int i = 0; i < steps.size(); at += steps.get(i++).length()) {
+      if (steps.get(i).from() != Step.NEW) {
+        continue;
+      }
+      // A change rarely starts and ends with a page.
+      if (i > 0 && steps.get(i - 1).isCopy()) {
+        near.add((steps.get(i - 1).from() + steps.get(i - 1).length()) / Pages.BYTES);
+      }
+      if (i + 1 < steps.size() && steps.get(i + 1).isCopy()) {
+        near.add((steps.get(i + 1).from() - 1) / Pages.BYTES);
+      }
+      for (int page = at / Pages.BYTES; page < Pages.count(at + steps.get(i).length()); page++) {
+        near.add(places[page]);
+        long similar = matcher.similar(page);
+        for (long old = similar - AROUND; similar >= 0 && old <= similar + AROUND; old++) {
+          near.add(old);
+        }
+      }
+    }
+    Set<Long> known = new TreeSet<>();
+    for (long page : near) {
+      if (matcher.isKnown(page)) {
+        known.add(page);
+      }
+    }
+    return known;
+  }
+}

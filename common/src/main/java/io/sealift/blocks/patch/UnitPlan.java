@@ -1,0 +1,155 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.MessageFormatException;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The start of a {@link Unit}: how its blocks are put together. All numbers are LEB128. A
+ * <em>distance</em> is signed, with the sign in its lowest bit, and counts from the end of the run
+ * before it.
+ *
+ * <pre>
+ * unit       = runs ‖ dictionary ‖ steps ‖ length of the frame ‖ zstd frame ‖ zeros
+ * dictionary = for each run: bytes ‖ distance
+ * steps      = until the blocks are full: 4 × bytes + (0 copy, 1 zeros, 2 new) ‖ distance of a copy
+ * </pre>
+ *
+ * @param dictionary the old bytes that the frame refers to
+ */
+record UnitPlan(List<Step> dictionary, List<Step> steps) {
+  private static final int KINDS = 4;
+  private static final int DIGIT_BITS = 7;
+  private static final int DIGIT_MASK = 0x7F;
+  private static final int MORE = 0x80;
+
+  /** Each step may cost the read of an old block. A maker needs at most three for a page. */
+  private static final int MAX_STEPS_PER_PAGE = 3;
+
+  int newBytes() {
+    return steps.stream().filter(step -> step.from() == Step.NEW).mapToInt(Step::length).sum();
+  }
+
+  int dictionaryBytes() {
+    return dictionary.stream().mapToInt(Step::length).sum();
+  }
+
+  /** Returns the bytes of a unit with the first {@code length} bytes of this frame. */
+  byte[] encode(byte[] frame, int length) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    write(out, dictionary.size());
+    long end = 0;
+    for (Step run : dictionary) {
+      write(out, run.length());
+      end = writeDistance(out, run, end);
+    }
+    end = 0;
+    for (Step step : steps) {
+      write(out, (long) step.length() * KINDS + (step.isCopy() ? 0 : -step.from()));
+      end = step.isCopy() ? writeDistance(out, step, end) : end;
+    }
+    write(out, length);
+    int padded = (out.size() + length + Unit.PADDING - 1) / Unit.PADDING * Unit.PADDING;
+    return ByteBuffer.allocate(padded).put(out.toByteArray()).put(frame, 0, length).array();
+  }
+
+  private static long writeDistance(ByteArrayOutputStream out, Step run, long end) {
+    long distance = run.from() - end;
+    write(out, (distance << 1) ^ (distance >> (Long.SIZE - 1)));
+    return run.from() + run.length();
+  }
+
+  private static void write(ByteArrayOutputStream out, long number) {
+    long left = number;
+    for (; left > DIGIT_MASK; left >>>= DIGIT_BITS) {
+      out.write((int) (left & DIGIT_MASK) | MORE);
+    }
+    out.write((int) left);
+  }
+
+  /**
+   * Reads the plan for these blocks, and leaves the buffer around the frame. Refuses all that a
+   * hostile sender could use to exhaust memory or time, or to test more than it may.
+   */
+  static UnitPlan decode(ByteBuffer in, Blocks blocks, Reuse reuse) throws MessageFormatException {
+    require(blocks.bytes() <= Unit.MAX_PLAIN_BYTES, "has too many blocks");
+    UnitPlan plan = new UnitPlan(readDictionary(in), readSteps(in, (int) blocks.bytes()));
+    require(plan.newBytes() <= Unit.maxNewBytes(blocks.geometry()), "has too many new bytes");
+    require(reuse == Reuse.ANY_BYTES || plan.usesWholePages(), "uses parts of old pages");
+    int frameBytes = (int) read(in, in.capacity());
+    require(frameBytes <= in.remaining(), "ends too early");
+    in.limit(in.position() + frameBytes);
+    return plan;
+  }
+
+  private static List<Step> readDictionary(ByteBuffer in) throws MessageFormatException {
+    List<Step> runs = new ArrayList<>();
+    int room = Unit.MAX_DICTIONARY_BYTES;
+    long end = 0;
+    for (long left = read(in, room / Pages.BYTES); left > 0; left--) {
+      Step run = readCopy(in, (int) read(in, room), end);
+      runs.add(run);
+      room -= run.length();
+      end = run.from() + run.length();
+    }
+    return runs;
+  }
+
+  private static List<Step> readSteps(ByteBuffer in, int bytes) throws MessageFormatException {
+    List<Step> steps = new ArrayList<>();
+    long end = 0;
+    for (int left = bytes; left > 0; left -= steps.get(steps.size() - 1).length()) {
+      require(steps.size() < MAX_STEPS_PER_PAGE * Pages.count(bytes), "has too many steps");
+      long number = read(in, (long) left * KINDS + KINDS - 1);
+      int length = (int) (number / KINDS);
+      long kind = -(number % KINDS);
+      require(length > 0 && kind >= Step.NEW, "has an unknown step");
+      Step step = kind == 0 ? readCopy(in, length, end) : new Step(length, kind);
+      end = step.isCopy() ? step.from() + length : end;
+      steps.add(step);
+    }
+    return steps;
+  }
+
+  private static Step readCopy(ByteBuffer in, int length, long end) throws MessageFormatException {
+    long number = read(in, 2 * SnapshotGeometry.MAX_SIZE_BYTES);
+    long from = end + ((number >>> 1) ^ -(number & 1));
+    require(
+        from >= 0 && from + length <= SnapshotGeometry.MAX_SIZE_BYTES, "reads outside of any disk");
+    return new Step(length, from);
+  }
+
+  /** A page must not lie across two blocks either, because each block has its own hash. */
+  private boolean usesWholePages() {
+    int at = 0;
+    for (Step step : steps) {
+      if (step.isCopy() && (at | step.from() | step.length()) % Pages.BYTES != 0) {
+        return false;
+      }
+      at += step.length();
+    }
+    return dictionary.isEmpty();
+  }
+
+  private static long read(ByteBuffer in, long most) throws MessageFormatException {
+    long number = 0;
+    int digit = MORE;
+    for (int shift = 0; digit >= MORE; shift += DIGIT_BITS) {
+      require(in.hasRemaining() && shift < Long.SIZE - DIGIT_BITS - 1, "has a malformed number");
+      digit = Byte.toUnsignedInt(in.get());
+      number |= (long) (digit & DIGIT_MASK) << shift;
+    }
+    require(number <= most, "exceeds a limit");
+    return number;
+  }
+
+  private static void require(boolean holds, String complaint) throws MessageFormatException {
+    if (!holds) {
+      throw new MessageFormatException("a unit of the patch " + complaint);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.patch.OlderVersion;
+import io.sealift.blocks.patch.Pages;
+import io.sealift.blocks.patch.Reuse;
+import io.sealift.blocks.patch.SurveyAnswers;
+import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.UnitApplier;
+import io.sealift.blocks.patch.UnitBuffers;
+import io.sealift.blocks.transfer.SealedChannel.Kind;
+import io.sealift.blocks.transfer.SealedChannel.Message;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The sender at the other end of a {@link SealedChannel}: a user for an import, an agent for an
+ * export. Confined to one thread.
+ */
+public final class ChannelSource implements SegmentSource {
+  private final SealedChannel channel;
+  private final BlockHashes hashes;
+  private final Meter meter;
+
+  /** Counts the bytes of blocks, units and answers that have crossed. May wait, to keep a rate. */
+  @FunctionalInterface
+  public interface Meter {
+    void crossed(int bytes) throws FailureException;
+  }
+
+  /** Reads which blocks the sender has, and their hashes. */
+  public ChannelSource(SealedChannel channel, SnapshotGeometry geometry, int segment, Meter meter)
+      throws FailureException {
+    this.channel = channel;
+    this.meter = meter;
+    this.hashes = channel.receiveHashes(geometry, segment);
+  }
+
+  /**
+   * Gets the missing blocks as a patch. Some may stay missing. The sender learns the prints of the
+   * older version, and may use any of its bytes, so it must be allowed to read that version anyway.
+   *
+   * @param applying is checked while the lender's buffers are in use
+   */
+  public void patch(
+      SegmentReceiver receiver,
+      OlderVersion older,
+      Pages pages,
+      UnitBuffers.Lender lender,
+      StopSignal applying)
+      throws FailureException {
+    Blocks open = receiver.missing();
+    SurveyAnswers answers =
+        new SurveyAnswers(older, pages, Reuse.ANY_BYTES, channel.whileWorking());
+    UnitApplier applier = new UnitApplier(older, Reuse.ANY_BYTES, applying);
+    channel.send(Kind.WANT_UNITS, open.bitmap().getBytes(StandardCharsets.US_ASCII));
+    try {
+      for (Optional<Unit> next = nextUnit(answers); next.isPresent(); next = nextUnit(answers)) {
+        if (!next.get().blocks().without(open.toBitSet()).isEmpty()) {
+          throw new MessageFormatException("a unit has blocks that are not wanted");
+        }
+        open = open.without(next.get().blocks().toBitSet());
+        meter.crossed(next.get().bytes().length);
+        var unused = receiver.apply(next.get(), applier, lender);
+      }
+    } catch (MessageFormatException e) {
+      throw SealedChannel.malformed(e);
+    }
+  }
+
+  /** Answers the sender's questions until its next unit arrives. Empty after the last one. */
+  private Optional<Unit> nextUnit(SurveyAnswers answers)
+      throws FailureException, MessageFormatException {
+    SnapshotGeometry geometry = hashes.blocks().geometry();
+    int maxBytes = Unit.maxBytes(geometry) + hashes.blocks().encode().length;
+    Message next = channel.receive(maxBytes);
+    for (; next.kind() == Kind.QUESTION; next = channel.receive(maxBytes)) {
+      byte[] answer = answers.answer(next.bytes());
+      channel.send(Kind.ANSWER, answer);
+      meter.crossed(answer.length);
+    }
+    if (next.kind() != Kind.UNIT) {
+      throw SealedChannel.unexpected(next.kind());
+    }
+    return next.bytes().length == 0
+        ? Optional.empty()
+        : Optional.of(Unit.decode(geometry, hashes.blocks().segment(), next.bytes()));
+  }
+
+  /** Tells the sender that the transfer has succeeded, with a short message. */
+  public void done(byte[] message) throws FailureException {
+    channel.send(Kind.DONE, message);
+  }
+
+  /** The sender's claim. Each block is checked against it, and the caller checks the claim. */
+  public BlockHashes hashes() {
+    return hashes;
+  }
+
+  @Override
+  public LinkSpeed.Sample fetch(Blocks wanted, Arrivals arrivals) throws FailureException {
+    channel.send(Kind.WANT_BLOCKS, wanted.bitmap().getBytes(StandardCharsets.US_ASCII));
+    LinkSpeed.Sample all = LinkSpeed.Sample.NONE;
+    for (int block : wanted.numbers()) {
+      all =
+          all.plus(
+              channel.receiveBlock(
+                  block,
+                  wanted.length(block),
+                  (number, frame) -> arrivals.accept(number, counted(frame))));
+    }
+    return all;
+  }
+
+  /** Counts a block before it is written, because its note keeps the count for a later attempt. */
+  private CheckedBlock.Frame counted(CheckedBlock.Frame frame) {
+    return into -> {
+      int length = frame.readInto(into);
+      meter.crossed(length);
+      return length;
+    };
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.protocol.message.Transfer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How fast the blocks of one job arrive, and so whether they should cross as a patch. That pays if
+ * the link is slower than the work of both sides. Safe for use by many threads.
+ */
+public final class LinkSpeed {
+  /**
+   * The slowest link that gets no patch, in bytes per second and connection. A core opens,
+   * compresses and seals about four times as much.
+   */
+  public static final long FAST = 32_000_000;
+
+  /** Shorter measurements are ignored, because processor load dominates them. */
+  private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /**
+   * After this time, a fast link is measured again. A slow one is not, because that costs whole
+   * blocks.
+   */
+  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private record Measured(boolean isSlow, long atNanos) {}
+
+  private volatile Optional<Measured> measured = Optional.empty();
+
+  /**
+   * The way of one transfer over this link.
+   *
+   * @param transfer what its user chose
+   * @param maxBytesPerSecond its rate limit, or {@link Long#MAX_VALUE}
+   */
+  public Way way(Transfer transfer, long maxBytesPerSecond) {
+    if (transfer != Transfer.AUTO) {
+      return transfer == Transfer.COMPACT ? Way.PATCH : Way.UNCHANGED;
+    }
+    if (maxBytesPerSecond < FAST) {
+      return Way.PATCH;
+    }
+    return measured
+        .filter(last -> last.isSlow() || System.nanoTime() - last.atNanos() < KEPT_NANOS)
+        .map(last -> last.isSlow() ? Way.PATCH : Way.UNCHANGED)
+        .orElse(Way.UNKNOWN);
+  }
+
+  void measured(boolean isSlow) {
+    measured = Optional.of(new Measured(isSlow, System.nanoTime()));
+  }
+
+  /**
+   * Some blocks that have crossed the link.
+   *
+   * @param bytes their length on the link
+   * @param nanos the sum of the times from the first byte of a block to its last one
+   */
+  public record Sample(long bytes, long nanos) {
+    public static final Sample NONE = new Sample(0, 0);
+
+    boolean isSlow() {
+      return nanos > MIN_NANOS && nanos > bytes * (TimeUnit.SECONDS.toNanos(1) / (double) FAST);
+    }
+
+    public Sample plus(Sample other) {
+      return new Sample(bytes + other.bytes, nanos + other.nanos);
+    }
+  }
+
+  /** How blocks cross a link. */
+  public enum Way {
+    /** Whole blocks, as the sender keeps them. */
+    UNCHANGED,
+    /** As the units of a patch. */
+    PATCH,
+    /** The first blocks must measure the link. */
+    UNKNOWN
+  }
+}

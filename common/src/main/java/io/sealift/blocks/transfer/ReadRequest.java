@@ -1,0 +1,116 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.Transfer;
+import io.sealift.security.signature.Hashes;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A request for some blocks in a read session, and the format of its answer. It is a {@code GET} at
+ * the block port. Its proof and the key of its answer are derived from the session's key and the
+ * request. The answer is the segment's {@link BlockHashes}, and one message for each block. So a
+ * reader needs to keep only the {@link DiskHashes}.
+ *
+ * @param number from 1. An agent accepts each number once, so no key is used twice
+ * @param bitmap a {@link Blocks#bitmap} of up to {@link #MAX_BYTES}, or of one block
+ */
+public record ReadRequest(String sessionId, long number, int segment, String bitmap) {
+  /** Start of the paths at both ports. */
+  public static final String PREFIX = "/v1/reads/";
+
+  /** The most plain bytes in one request, unless a single block has more. */
+  public static final int MAX_BYTES = 4 << 20;
+
+  private static final Pattern PATH =
+      Pattern.compile(PREFIX + "([a-z0-9-]{1,64})/(\\d{1,18})/(\\d{1,9})");
+
+  /** Reads a request from its path and its header {@code Sealift-Blocks}. Empty if it is none. */
+  public static Optional<ReadRequest> parse(String path, String bitmap) {
+    Matcher parts = PATH.matcher(path);
+    return parts.matches()
+        ? Optional.of(
+            new ReadRequest(
+                parts.group(1),
+                Long.parseLong(parts.group(2)),
+                Integer.parseInt(parts.group(3)),
+                bitmap))
+        : Optional.empty();
+  }
+
+  public String path() {
+    return PREFIX + sessionId + "/" + number + "/" + segment;
+  }
+
+  /** The header {@code Authorization}. It proves that the client knows the session's key. */
+  public String authorization(byte[] sessionKey) {
+    return "Sealift-Read " + HexFormat.of().formatHex(derive(sessionKey, "proof"));
+  }
+
+  /** The key of the {@link SealedChannel} that carries the answer. */
+  public byte[] answerKey(byte[] sessionKey) {
+    return derive(sessionKey, "answer");
+  }
+
+  private byte[] derive(byte[] sessionKey, String purpose) {
+    return Hashes.hmacSha256(sessionKey, purpose, path(), bitmap);
+  }
+
+  /** Sends the blocks of this disk. A damaged block fails after those before it were sent. */
+  public void answer(Disk disk, SealedChannel channel, Transfer transfer, SegmentSender.Meter meter)
+      throws FailureException {
+    Blocks blocks = blocks(disk.geometry());
+    BlockHashes hashes = disk.hashes(segment);
+    if (!blocks.without(hashes.blocks().toBitSet()).isEmpty()) {
+      throw new FailureException(FailureCode.UNSUPPORTED, "the request names blocks without data");
+    }
+    channel.send(SealedChannel.Kind.BLOCK_LIST, hashes.encode());
+    SegmentSender.sendBlocks(disk, blocks, channel, transfer, meter);
+  }
+
+  /**
+   * Receives the blocks in ascending order. Fails with {@code DIGEST_MISMATCH} at the first one
+   * that the disk does not have.
+   */
+  public void receive(DiskHashes disk, SealedChannel channel, SegmentWriter writer)
+      throws FailureException {
+    Blocks blocks = blocks(disk.geometry());
+    BlockHashes hashes = channel.receiveHashes(disk.geometry(), segment);
+    disk.require(hashes);
+    try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
+      for (int block : blocks.numbers()) {
+        var unused =
+            channel.receiveBlock(
+                block, blocks.length(block), (number, frame) -> buffer.load(hashes, number, frame));
+        writer.write(buffer);
+      }
+    }
+  }
+
+  private Blocks blocks(SnapshotGeometry geometry) throws FailureException {
+    try {
+      if (segment >= geometry.segmentCount()) {
+        throw new MessageFormatException("the disk has no segment " + segment);
+      }
+      Blocks blocks = Blocks.parse(geometry, segment, bitmap);
+      if (blocks.count() > 1 && blocks.bytes() > MAX_BYTES) {
+        throw new MessageFormatException(
+            "a request may name up to %d MiB".formatted(MAX_BYTES >> 20));
+      }
+      return blocks;
+    } catch (MessageFormatException e) {
+      throw SealedChannel.malformed(e);
+    }
+  }
+}

@@ -1,0 +1,183 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.disk.LocalBlocks;
+import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.UnitApplier;
+import io.sealift.blocks.patch.UnitBuffers;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Collects all blocks of one segment, for a copy, an import or an export. Its user tries the
+ * cheapest way first:
+ *
+ * <ol>
+ *   <li>{@link #take}: blocks of an interrupted attempt, and equal blocks of the older version.
+ *   <li>{@link #apply}: the units of a patch.
+ *   <li>{@link #fetch}: whole blocks.
+ * </ol>
+ *
+ * <p>Each block is checked against its hash before it is written. If it does not match in the first
+ * two ways, it stays missing. If a whole block does not match, the transfer fails with {@code
+ * DIGEST_MISMATCH}.
+ *
+ * <p>Several threads may get different blocks at once, each from its own source. They use the
+ * buffer, the older version and the writer one after the other.
+ */
+public final class SegmentReceiver {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReceiver.class);
+
+  /** A busy processor can delay one block, so a link is slow only if two measurements say so. */
+  private static final int MEASUREMENTS = 2;
+
+  private final BlockHashes hashes;
+  private final Blocks blocks;
+  private final SegmentWriter writer;
+  private final CheckedBlock buffer;
+  private final StopSignal stop;
+
+  /** Has its own lock, so that other threads find their next blocks while one applies a unit. */
+  private final BitSet written = new BitSet();
+
+  /**
+   * Prepares to receive the blocks with these hashes.
+   *
+   * @param buffer the caller must wipe it afterwards
+   */
+  public SegmentReceiver(
+      BlockHashes hashes, SegmentWriter writer, CheckedBlock buffer, StopSignal stop) {
+    this.hashes = hashes;
+    this.blocks = hashes.blocks();
+    this.writer = writer;
+    this.buffer = buffer;
+    this.stop = stop;
+  }
+
+  /** The blocks that are not written yet. */
+  public Blocks missing() {
+    synchronized (written) {
+      return blocks.without(written);
+    }
+  }
+
+  /** Takes the missing blocks that the receiver has already. */
+  public synchronized void take(LocalBlocks local) throws FailureException {
+    for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
+      stop.check();
+      // Equal hashes in the tables are not enough. Other regions have the older version's data key,
+      // and may be able to write to its bucket.
+      if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
+        write();
+      }
+    }
+  }
+
+  /**
+   * Returns whether the missing blocks should come as a patch.
+   *
+   * @param way as far as it is known. If it is not, the first blocks measure the link
+   */
+  public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
+      throws FailureException {
+    boolean isSlow = way != LinkSpeed.Way.UNCHANGED;
+    if (way == LinkSpeed.Way.UNKNOWN) {
+      for (int i = 0; i < MEASUREMENTS && isSlow; i++) {
+        Optional<LinkSpeed.Sample> sample = measure(source);
+        if (sample.isEmpty()) {
+          return false;
+        }
+        isSlow = sample.get().isSlow();
+      }
+      link.measured(isSlow);
+    }
+    return isSlow && !missing().isEmpty();
+  }
+
+  /**
+   * Fetches blocks until about the size of one has crossed the link, because a short frame that
+   * arrives at once says nothing. Stops earlier if the time has already been too long for a whole
+   * block. Empty if the segment has too little left.
+   */
+  private Optional<LinkSpeed.Sample> measure(SegmentSource source) throws FailureException {
+    long blockBytes = blocks.geometry().blockSizeBytes();
+    LinkSpeed.Sample sample = LinkSpeed.Sample.NONE;
+    for (long bytes = blockBytes; !missing().isEmpty(); bytes *= 2) {
+      sample = sample.plus(source.fetch(missing().first(bytes), this::accept));
+      if (sample.bytes() >= blockBytes * 3 / 4
+          || new LinkSpeed.Sample(blockBytes, sample.nanos()).isSlow()) {
+        return Optional.of(sample);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Writes the missing blocks of a unit, as far as they match. Returns whether none of its blocks
+   * is missing now.
+   */
+  public synchronized boolean apply(Unit unit, UnitApplier applier, UnitBuffers.Lender lender)
+      throws FailureException {
+    lender.lend(
+        buffers -> {
+          try {
+            writeMatching(unit.blocks(), applier.apply(unit, buffers));
+          } catch (MessageFormatException e) {
+            LOGGER
+                .atWarn()
+                .addKeyValue("reason", e.getMessage())
+                .log("a unit is refused, fetching its blocks whole");
+          }
+        });
+    return missing().and(unit.blocks().toBitSet()).isEmpty();
+  }
+
+  private void writeMatching(Blocks part, byte[] all) throws FailureException {
+    Blocks wanted = missing();
+    int start = 0;
+    for (int block : part.numbers()) {
+      stop.check();
+      ByteBuffer own = ByteBuffer.wrap(all, start, part.length(block));
+      start += own.remaining();
+      if (!wanted.contains(block)) {
+        continue;
+      }
+      if (buffer.tryLoad(hashes, block, into -> ByteBuffer.wrap(into).put(own).position())) {
+        write();
+      } else {
+        LOGGER
+            .atInfo()
+            .addKeyValue("blockIndex", block)
+            .log("a block does not match its hash, fetching it unchanged");
+      }
+    }
+  }
+
+  /** Gets and writes some missing blocks whole, which no other thread gets. */
+  public void fetch(Blocks part, SegmentSource source) throws FailureException {
+    if (!part.isEmpty()) {
+      var unused = source.fetch(part, this::accept);
+    }
+  }
+
+  private synchronized void accept(int block, CheckedBlock.Frame frame) throws FailureException {
+    buffer.load(hashes, block, frame);
+    write();
+  }
+
+  private void write() throws FailureException {
+    writer.write(buffer);
+    synchronized (written) {
+      written.set(buffer.number());
+    }
+  }
+}

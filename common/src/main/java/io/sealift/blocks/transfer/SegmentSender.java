@@ -1,0 +1,97 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.transfer.SealedChannel.Kind;
+import io.sealift.blocks.transfer.SealedChannel.Message;
+import io.sealift.model.FailureException;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.Transfer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Answers the requests of a {@link ChannelSource} from a disk. Confined to one thread.
+ *
+ * @param hashes of the blocks of the segment that hold data. There is at least one
+ * @param patch present if this sender makes units
+ */
+public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch> patch) {
+  /** The most reads of one block that a receiver may cause: for a unit, and whole. */
+  private static final int MAX_READS = 2;
+
+  /** Counts the bytes that a sender has put on the link, or has asked for. */
+  @FunctionalInterface
+  public interface Meter {
+    void crossed(long bytes);
+  }
+
+  /**
+   * Sends the segment: names its blocks, and answers until the receiver has all of them. Returns
+   * the receiver's last message.
+   *
+   * @param transfer unless it allows compression, there are no units, and blocks that are stored
+   *     compressed cross in full
+   */
+  public byte[] serve(SealedChannel channel, Transfer transfer, Meter meter)
+      throws FailureException {
+    channel.send(Kind.BLOCK_LIST, hashes.encode());
+    try {
+      for (long read = 0; ; ) {
+        Message next = channel.receive();
+        if (next.kind() == Kind.DONE) {
+          return next.bytes();
+        }
+        boolean wantsUnits =
+            next.kind() == Kind.WANT_UNITS && patch.isPresent() && transfer.allowsCompression();
+        if (!wantsUnits && next.kind() != Kind.WANT_BLOCKS) {
+          throw SealedChannel.unexpected(next.kind());
+        }
+        Blocks wanted = wanted(next.bytes());
+        read += wanted.count();
+        if (read > (long) MAX_READS * hashes.blocks().count()) {
+          throw new MessageFormatException("the receiver asks for the same blocks again and again");
+        }
+        if (wantsUnits) {
+          patch.get().send(disk, wanted, channel, meter);
+        } else {
+          sendBlocks(disk, wanted, channel, transfer, meter);
+        }
+      }
+    } catch (MessageFormatException e) {
+      throw SealedChannel.malformed(e);
+    }
+  }
+
+  private Blocks wanted(byte[] bitmap) throws MessageFormatException {
+    Blocks data = hashes.blocks();
+    Blocks blocks =
+        Blocks.parse(
+            data.geometry(), data.segment(), new String(bitmap, StandardCharsets.US_ASCII));
+    if (!blocks.without(data.toBitSet()).isEmpty()) {
+      throw new MessageFormatException("the request names blocks without data");
+    }
+    return blocks;
+  }
+
+  static void sendBlocks(
+      Disk disk, Blocks blocks, SealedChannel channel, Transfer transfer, Meter meter)
+      throws FailureException {
+    byte[] frame = new byte[disk.geometry().blockSizeBytes()];
+    try {
+      for (int block : blocks.numbers()) {
+        channel.requireNoRefusal();
+        int length =
+            transfer.allowsCompression()
+                ? disk.readFrame(blocks.segment(), block, frame)
+                : disk.read(blocks.segment(), block, frame);
+        channel.sendBlock(block, frame, length);
+        meter.crossed(length);
+      }
+    } finally {
+      Arrays.fill(frame, (byte) 0);
+    }
+  }
+}

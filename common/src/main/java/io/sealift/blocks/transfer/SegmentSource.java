@@ -1,0 +1,23 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.model.FailureException;
+
+/**
+ * One connection of a receiver to the sender of a segment. All that it returns comes from the
+ * sender, but is not checked against the digest yet. Confined to one thread.
+ */
+@FunctionalInterface
+public interface SegmentSource {
+
+  /** Gets blocks as the sender keeps them, at least one. Returns how fast they have arrived. */
+  LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException;
+
+  /** Takes blocks that have arrived. */
+  @FunctionalInterface
+  interface Arrivals {
+    /** Opens, checks and stores a block. If that fails, nothing is stored. */
+    void accept(int block, CheckedBlock.Frame frame) throws FailureException;
+  }
+}

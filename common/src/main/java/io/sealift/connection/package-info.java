@@ -1,8 +1,0 @@
-/**
- * Decides which connections a server keeps, and for how long, and who gets other places. Does not
- * handle requests. It is the only package of this module that uses Vert.x.
- */
-@NullMarked
-package io.sealift.connection;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Digests, which name the plain bytes of disks and images. The lists of hashes below a digest are
- * in {@code io.sealift.disk}, because coordinators never see them.
- */
-@NullMarked
-package io.sealift.digest;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A disk that is read block by block, and the writer of one segment. */
-@NullMarked
-package io.sealift.disk;
-
-import org.jspecify.annotations.NullMarked;

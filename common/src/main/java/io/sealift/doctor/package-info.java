@@ -1,8 +1,0 @@
-/**
- * The checks that both the doctor and an agent run, and the rule that keeps secrets out of their
- * reports. Nothing here changes the machine.
- */
-@NullMarked
-package io.sealift.doctor;
-
-import org.jspecify.annotations.NullMarked;

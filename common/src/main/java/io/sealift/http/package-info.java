@@ -1,5 +1,0 @@
-/** The blocking HTTP client for agents' block ports. Agents and the command line use it. */
-@NullMarked
-package io.sealift.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+package io.sealift.model.release;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Only a newer release can use a message or a file. This is no damage and no attack, so nothing may
+ * repair, replace or delete the data. The message follows the data's name: "needs Sealift 0.2.0,
+ * not 0.1.0".
+ */
+public final class NewerReleaseException extends IOException {
+  /** An agent's HTTP status if one of the two sides needs a newer release. */
+  public static final int HTTP_STATUS = 426;
+
+  private final transient Optional<ReleaseNumber> needed;
+
+  /** Takes the oldest release that can use the data, if the data names it. */
+  public NewerReleaseException(Optional<ReleaseNumber> needed) {
+    super(
+        needed.map("needs Sealift %s, not "::formatted).orElse("needs a newer Sealift than ")
+            + ProgramRelease.CURRENT.version());
+    this.needed = needed;
+  }
+
+  public Optional<ReleaseNumber> needed() {
+    return needed;
+  }
+
+  /** Returns the refusal that has caused this failure, if there is one. */
+  public static Optional<NewerReleaseException> in(Throwable failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(NewerReleaseException.class::isInstance)
+        .map(NewerReleaseException.class::cast)
+        .findFirst();
+  }
+}

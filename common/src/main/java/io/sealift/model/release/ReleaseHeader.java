@@ -1,0 +1,41 @@
+package io.sealift.model.release;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP header in which clients and servers name their release, so that a later release can send
+ * only what its peer reads. A server answers with it only if the request has it, which keeps the
+ * release out of the lists of port scanners. Anybody can claim any release, so the header may
+ * change the words of a refusal, but no check.
+ */
+public final class ReleaseHeader {
+  public static final String NAME = "sealift-release";
+  public static final String OWN = ProgramRelease.CURRENT.version().text();
+
+  private ReleaseHeader() {}
+
+  public static Map<String, String> addedTo(Map<String, String> headers) {
+    Map<String, String> all = new TreeMap<>(headers);
+    all.put(NAME, OWN);
+    return all;
+  }
+
+  /** Returns the peer's release if it is newer than this program. */
+  public static Optional<ReleaseNumber> newer(@Nullable String value) {
+    return Optional.ofNullable(value)
+        .flatMap(ReleaseNumber::parse)
+        .filter(peer -> peer.isNewerThan(ProgramRelease.CURRENT.version()));
+  }
+
+  /** Returns the words that follow a refusal, if a server does not understand a newer client. */
+  public static Optional<String> advice(String server, @Nullable String value) {
+    return newer(value)
+        .map(
+            client ->
+                "; %s has Sealift %s, and needs an upgrade to %s if the request uses a new feature"
+                    .formatted(server, OWN, client));
+  }
+}

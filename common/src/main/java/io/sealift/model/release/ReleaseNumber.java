@@ -1,0 +1,42 @@
+package io.sealift.model.release;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The number of a release, as {@code 0.1.0} or {@code 0.2.0-rc1}. It is also the level of the
+ * protocol, so a refusal can name the release to install. Its text is safe to print.
+ */
+public record ReleaseNumber(@JsonValue String text) {
+  private static final Pattern FORM =
+      Pattern.compile("[0-9]{1,6}(\\.[0-9]{1,6}){2}(-[A-Za-z0-9.]{1,20})?");
+
+  @JsonCreator
+  public ReleaseNumber {
+    if (!FORM.matcher(text).matches()) {
+      throw new IllegalArgumentException("must be the number of a release, as 0.1.0");
+    }
+  }
+
+  /** Empty if the text has another form. */
+  public static Optional<ReleaseNumber> parse(String text) {
+    return Optional.of(text).filter(FORM.asMatchPredicate()).map(ReleaseNumber::new);
+  }
+
+  /** Ignores suffixes, because a candidate has the formats of its release. */
+  public boolean isNewerThan(ReleaseNumber other) {
+    return Arrays.compare(numbers(), other.numbers()) > 0;
+  }
+
+  private int[] numbers() {
+    return Arrays.stream(text.split("[.-]", 4)).limit(3).mapToInt(Integer::parseInt).toArray();
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

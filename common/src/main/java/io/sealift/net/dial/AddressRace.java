@@ -1,0 +1,186 @@
+package io.sealift.net.dial;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens one connection as RFC 8305 describes: the next address starts when the one before has
+ * failed or is late, and the first success wins. Each lookup and each attempt has a thread, which
+ * reports through a queue. All other state is confined to the caller's thread.
+ */
+final class AddressRace {
+  private static final Duration HEAD_START = Duration.ofMillis(250);
+
+  /** An address that accepts is most likely right, and a second handshake would slow the first. */
+  private static final Duration HANDSHAKE_HEAD_START = Duration.ofMillis(1500);
+
+  /** A proxy must look up the name and connect, even if the caller expects a server nearby. */
+  private static final int LEAST_TUNNEL_MILLIS = 5_000;
+
+  private static final int POLL_MILLIS = 50;
+  private static final int MAX_ADDRESSES = 16;
+
+  interface Names {
+    InetAddress[] find(String host) throws UnknownHostException;
+  }
+
+  interface Handshake {
+    Socket on(Socket plain) throws IOException;
+  }
+
+  private final Dialer dialer;
+  private final int reachMillis;
+  private final Names names;
+  private final Handshake handshake;
+  private final Optional<Way> last;
+  private final BlockingQueue<Runnable> reports = new LinkedBlockingQueue<>();
+  private final List<Way> waiting = new ArrayList<>();
+  private final List<SocketChannel> losers = new ArrayList<>();
+  private final Map<Way, IOException> failures = new HashMap<>();
+  private Optional<Dialed> winner = Optional.empty();
+  private long nextStartNanos = System.nanoTime();
+  private int running;
+
+  AddressRace(Dialer dialer, Duration reach, Names names, Handshake handshake) {
+    this.dialer = dialer;
+    this.reachMillis = Math.toIntExact(reach.toMillis());
+    this.names = names;
+    this.handshake = handshake;
+    this.last = dialer.lastWay();
+  }
+
+  <E extends Exception> Dialed run(Dialer.Wanted<E> wanted) throws IOException, E {
+    enqueue(dialer.ways(), last.map(Way::withoutAddress));
+    try {
+      while (winner.isEmpty()) {
+        wanted.check();
+        if (!waiting.isEmpty() && System.nanoTime() - nextStartNanos >= 0) {
+          start(waiting.remove(0));
+        } else if (waiting.isEmpty() && running == 0) {
+          throw failure();
+        }
+        Optional.ofNullable(reports.poll(POLL_MILLIS, TimeUnit.MILLISECONDS))
+            .ifPresent(Runnable::run);
+      }
+      losers.remove(winner.get().channel());
+      return winner.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the wait was interrupted", e);
+    } finally {
+      losers.forEach(Dialed::close);
+    }
+  }
+
+  private void enqueue(List<Way> ways, Optional<Way> first) {
+    waiting.addAll(
+        0,
+        ways.stream()
+            .sorted(Comparator.comparing(way -> !first.equals(Optional.of(way))))
+            .limit(MAX_ADDRESSES)
+            .toList());
+  }
+
+  private void start(Way way) throws IOException {
+    Runnable work = () -> lookUp(way);
+    if (way.address().isPresent()) {
+      SocketChannel channel = SocketChannel.open();
+      losers.add(channel);
+      work = () -> attempt(way, channel);
+    }
+    running++;
+    startNextAfter(HEAD_START);
+    Thread thread = new Thread(work, "dial");
+    thread.setDaemon(true);
+    // For example, a machine without IPv6 refuses such an address with an unchecked exception.
+    thread.setUncaughtExceptionHandler((ended, e) -> failed(way, new IOException(e), false));
+    thread.start();
+  }
+
+  private void startNextAfter(Duration pause) {
+    nextStartNanos = System.nanoTime() + pause.toNanos();
+  }
+
+  private void lookUp(Way way) {
+    try {
+      List<Way> found = way.at(names.find(way.firstHop().host()));
+      ended(() -> enqueue(found, last));
+    } catch (UnknownHostException e) {
+      failed(way, e, false);
+    }
+  }
+
+  private void attempt(Way way, SocketChannel channel) {
+    boolean isAccepted = false;
+    try {
+      Socket socket = channel.socket();
+      socket.setTcpNoDelay(true);
+      long begin = System.nanoTime();
+      socket.connect(
+          new InetSocketAddress(way.address().orElseThrow(), way.firstHop().port()), reachMillis);
+      if (way.proxy().isPresent()) {
+        socket.setSoTimeout(Math.max(reachMillis, LEAST_TUNNEL_MILLIS));
+        way.proxy().get().tunnel(socket, way.endpoint());
+      }
+      long roundTrip = System.nanoTime() - begin;
+      isAccepted = true;
+      reports.add(() -> startNextAfter(HANDSHAKE_HEAD_START));
+      Dialed dialed = new Dialed(way, channel, handshake.on(socket), roundTrip);
+      ended(() -> winner = Optional.of(dialed));
+    } catch (IOException e) {
+      failed(way, e, isAccepted);
+    }
+  }
+
+  /** Among the addresses of a name, one that has accepted tells the most. */
+  private void failed(Way way, IOException cause, boolean isAccepted) {
+    String reason =
+        cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
+    IOException problem =
+        isAccepted || way.proxy().isEmpty() || cause instanceof ProxyException
+            ? cause
+            : way.proxy().get().failure(way.endpoint(), reason);
+    ended(
+        () ->
+            failures.merge(way.withoutAddress(), problem, (old, next) -> isAccepted ? next : old));
+  }
+
+  private void ended(Runnable result) {
+    reports.add(
+        () -> {
+          running--;
+          startNextAfter(Duration.ZERO);
+          result.run();
+        });
+  }
+
+  /** Blames the proxy, unless this process has reached the server without it. */
+  private IOException failure() {
+    boolean wasDirect = last.filter(way -> way.proxy().isEmpty()).isPresent();
+    Way blamed =
+        dialer.ways().stream()
+            .filter(
+                way ->
+                    !wasDirect
+                        && way.proxy().isPresent()
+                        && way.endpoint().equals(dialer.endpoint()))
+            .findFirst()
+            .orElse(dialer.ways().get(0));
+    return Objects.requireNonNull(failures.get(blamed.withoutAddress()));
+  }
+}

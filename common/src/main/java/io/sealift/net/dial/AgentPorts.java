@@ -1,0 +1,41 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.OtherAddresses;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the two ports of an agent with several addresses. Only the control port has TLS, so the
+ * block port is always used at the address where the control port has proved the agent.
+ *
+ * @param first the control port at the agent's first address
+ */
+public record AgentPorts(Endpoint first, Optional<OtherAddresses> others) {
+  public static AgentPorts of(AgentMessage.AgentRegistered agent) {
+    return new AgentPorts(agent.controlEndpoint(), agent.others());
+  }
+
+  public Dialer control() {
+    List<Endpoint> all = new ArrayList<>(List.of(first));
+    int port = others.flatMap(OtherAddresses::controlPort).orElse(first.port());
+    others.ifPresent(more -> more.hosts().forEach(host -> all.add(new Endpoint(host, port))));
+    return Dialer.of(all);
+  }
+
+  /**
+   * Dials the block port.
+   *
+   * @param proved the way of a TLS connection to the control port
+   * @param announced the block port at the agent's first address
+   */
+  public Dialer block(Way proved, int announced) {
+    return proved.toPort(
+        others
+            .filter(any -> !proved.endpoint().equals(first))
+            .flatMap(OtherAddresses::blockPort)
+            .orElse(announced));
+  }
+}

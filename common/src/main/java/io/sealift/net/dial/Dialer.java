@@ -1,0 +1,150 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.config.Loopback;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Opens connections to one server, on the first of its ways that works. If all fail, the failure is
+ * that of the server's first address, which the user knows. Safe for use by many threads.
+ *
+ * <p>A private address leads to another machine in each network. So a server with several endpoints
+ * must be opened with TLS, and its ports without TLS with {@link Way#toPort}.
+ */
+public record Dialer(List<Way> ways) {
+  private static final int MAX_REMEMBERED = 1024;
+
+  /** The last winner starts first, so a process pays only once for a dead address. */
+  private static final Map<Dialer, Way> WINNERS = new ConcurrentHashMap<>();
+
+  public Dialer {
+    ways = ways.stream().distinct().toList();
+  }
+
+  /** Dials all addresses of a name, without a proxy. */
+  public static Dialer of(Endpoint server) {
+    return of(List.of(server));
+  }
+
+  /** Dials all endpoints of one server, without a proxy. */
+  public static Dialer of(List<Endpoint> endpoints) {
+    return new Dialer(endpoints.stream().map(each -> Way.of(each, Optional.empty())).toList());
+  }
+
+  /**
+   * Dials a web server: only through the proxy, if the URL needs one. Plain HTTP has no tunnel, so
+   * its connections end at the proxy.
+   */
+  public static Dialer of(URI url, Proxies proxies) throws IOException {
+    Optional<HttpProxy> proxy = proxies.proxyFor(url);
+    return proxy.isPresent() && !url.getScheme().equals("https")
+        ? of(proxy.get().endpoint())
+        : new Dialer(List.of(Way.of(Urls.server(url), proxy)));
+  }
+
+  /** Also tries the proxy, but last, because a host must not need it for its own site. */
+  public Dialer orThrough(Proxies proxies) {
+    List<Way> all = new ArrayList<>(ways);
+    try {
+      for (Way way : ways) {
+        all.add(Way.of(way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
+      }
+    } catch (IOException malformed) {
+      // The site must work all the same. Each call of the head office names the mistake.
+      return this;
+    }
+    return new Dialer(all);
+  }
+
+  /** Also tries this machine, because many routers forward a port only from the outside. */
+  public Dialer orThisMachine() {
+    Way own = Way.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
+    return Loopback.isLoopback(endpoint().host())
+        ? this
+        : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
+  }
+
+  /** The server's first endpoint: for messages, and the name that TLS checks on every way. */
+  public Endpoint endpoint() {
+    return ways.get(0).endpoint();
+  }
+
+  /** The way of this process's last connection. */
+  public Optional<Way> lastWay() {
+    return Optional.ofNullable(WINNERS.get(this));
+  }
+
+  /**
+   * Connects without TLS. An interrupt ends the wait.
+   *
+   * @param reach how long each address may take to accept
+   */
+  public Dialed open(Duration reach) throws IOException {
+    return open(reach, () -> {});
+  }
+
+  /** The same, but it ends as soon as the check throws. */
+  public <E extends Exception> Dialed open(Duration reach, Wanted<E> wanted) throws IOException, E {
+    return remember(
+        new AddressRace(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
+  }
+
+  /**
+   * Connects with TLS. An address counts only after its handshake, so another machine at one of
+   * them gets no request, and hides no other address.
+   *
+   * @param timeout for each read, also after the handshake
+   */
+  public Dialed openTls(SSLSocketFactory trust, Duration reach, Duration timeout)
+      throws IOException {
+    return openTls(trust, reach, timeout, () -> {});
+  }
+
+  /** The same, but it ends as soon as the check throws. */
+  public <E extends Exception> Dialed openTls(
+      SSLSocketFactory trust, Duration reach, Duration timeout, Wanted<E> wanted)
+      throws IOException, E {
+    return remember(
+        new AddressRace(
+                this, reach, InetAddress::getAllByName, socket -> secure(socket, trust, timeout))
+            .run(wanted));
+  }
+
+  private Socket secure(Socket plain, SSLSocketFactory trust, Duration timeout) throws IOException {
+    plain.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+    String name = endpoint().host().replaceAll("[\\[\\]]|\\.$", "");
+    SSLSocket socket = (SSLSocket) trust.createSocket(plain, name, endpoint().port(), true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    socket.startHandshake();
+    return socket;
+  }
+
+  private Dialed remember(Dialed winner) {
+    if (WINNERS.size() >= MAX_REMEMBERED) {
+      WINNERS.clear();
+    }
+    WINNERS.put(this, winner.way());
+    return winner;
+  }
+
+  /** Throws if the connection is no longer wanted. It is asked at least ten times a second. */
+  @FunctionalInterface
+  public interface Wanted<E extends Exception> {
+    void check() throws E;
+  }
+}

@@ -1,0 +1,80 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP proxy.
+ *
+ * @param authorization the value of {@code Proxy-Authorization}
+ */
+public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
+  private static final int MAX_HEAD_CHARS = 16 << 10;
+  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})");
+
+  static HttpProxy of(URI url) {
+    return new HttpProxy(
+        new Endpoint(url.getHost(), Urls.port(url)),
+        Optional.ofNullable(url.getRawUserInfo()).map(Urls::credentials).map(Urls::basic));
+  }
+
+  /** Turns a connection to this proxy into one to the target. The proxy looks up the name. */
+  void tunnel(Socket socket, Endpoint target) throws IOException {
+    String login = authorization.map(value -> "Proxy-Authorization: " + value + "\r\n").orElse("");
+    String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n";
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    int status = readStatus(socket.getInputStream());
+    if (status == 407) {
+      throw new ProxyException("%s (proxy %s)".formatted(Proxies.REFUSED, this), true);
+    }
+    if (status >= 500) {
+      throw failure(target, "status " + status);
+    }
+    if (status / 100 != 2) {
+      throw new ProxyException(
+          ("the proxy %s refuses connections to %s (status %d); let it allow CONNECT to port %d,"
+                  + " or add the host to NO_PROXY")
+              .formatted(this, target, status, target.port()),
+          true);
+    }
+  }
+
+  /** Reads single bytes, because those after the head are the target's. */
+  private static int readStatus(InputStream answer) throws IOException {
+    StringBuilder head = new StringBuilder();
+    while (head.indexOf("\n\n", head.length() - 2) < 0
+        && head.indexOf("\n\r\n", head.length() - 3) < 0) {
+      int next = answer.read();
+      if (next < 0 || head.length() == MAX_HEAD_CHARS) {
+        throw new IOException("its answer is incomplete");
+      }
+      head.append((char) next);
+    }
+    Matcher status = STATUS.matcher(head);
+    if (!status.lookingAt()) {
+      throw new IOException("it is no HTTP proxy");
+    }
+    return Integer.parseInt(status.group(1));
+  }
+
+  ProxyException failure(Endpoint target, String reason) {
+    return new ProxyException(
+        ("no connection to %s through the proxy %s: %s; to connect directly, add the host to"
+                + " NO_PROXY")
+            .formatted(target, this, reason),
+        false);
+  }
+
+  /** Omits the password. */
+  @Override
+  public String toString() {
+    return endpoint.toString();
+  }
+}

@@ -1,0 +1,59 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.OtherAddresses;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The addresses at which other machines may reach this one. Sends nothing. */
+public final class MachineAddresses {
+  /** Networks of local containers and VMs. Their guests reach the machine's other addresses too. */
+  private static final Pattern INNER =
+      Pattern.compile(
+          "(docker|virbr|lxcbr|lxdbr|incusbr|podman|cni|flannel|cali|kube-).*|br-[0-9a-f]{12}");
+
+  private MachineAddresses() {}
+
+  /**
+   * Returns the addresses in URL form, with older interfaces first. Empty if the system cannot list
+   * them.
+   */
+  public static List<String> list() {
+    List<String> hosts = new ArrayList<>();
+    try {
+      for (NetworkInterface each :
+          NetworkInterface.networkInterfaces()
+              .sorted(Comparator.comparing(NetworkInterface::getIndex))
+              .toList()) {
+        if (each.isUp()) {
+          hosts.addAll(usable(each.getName(), each.inetAddresses().toList()));
+        }
+      }
+    } catch (SocketException e) {
+      return List.of();
+    }
+    return hosts.stream().distinct().toList();
+  }
+
+  /**
+   * Takes IPv6 only from an interface without IPv4, because such addresses are long and change
+   * daily.
+   */
+  static List<String> usable(String interfaceName, List<InetAddress> addresses) {
+    List<InetAddress> outer = addresses.stream().filter(OtherAddresses::isUsable).toList();
+    boolean hasVersion4 = outer.stream().anyMatch(Inet4Address.class::isInstance);
+    return INNER.matcher(interfaceName).matches()
+        ? List.of()
+        : outer.stream()
+            .filter(address -> !hasVersion4 || address instanceof Inet4Address)
+            .map(address -> Endpoint.inUrl(address.getHostAddress()))
+            .sorted()
+            .toList();
+  }
+}

@@ -1,0 +1,104 @@
+package io.sealift.net.dial;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.Quotation;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The ports of Sealift. Each has a harmless request whose answer fills more than one packet. */
+public enum PortKind {
+  API,
+  KAFKA,
+  BLOCK,
+  CONTROL;
+
+  /** Each HTTP port answers this path with its {@link #answer}, without credentials. */
+  public static final String CHECK_PATH = "/path-check";
+
+  private static final String PADDING = ".".repeat(2_000);
+  private static final String HTTP_OK = "HTTP/1.1 200";
+  private static final int MAX_ANSWER_BYTES = 16 << 10;
+  private static final int MAX_SHOWN = 40;
+
+  /** A web page, or another port's answer. Their server may leave the connection open. */
+  private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
+
+  private static final short METADATA = 3;
+  private static final short METADATA_VERSION = 12;
+  private static final int CORRELATION = 0x5ea11f7;
+
+  /** Each takes 18 bytes of the request, and 26 of the answer. */
+  private static final int UNKNOWN_TOPICS = 110;
+
+  public String answer() {
+    return PADDING + "\nSealift " + name() + "\n";
+  }
+
+  /** Asks once. Returns what shows that another program has answered. */
+  Optional<String> ask(Socket socket, Endpoint server, boolean isLarge) throws IOException {
+    return this == KAFKA ? askKafka(socket, isLarge) : askHttp(socket, server, isLarge);
+  }
+
+  private Optional<String> askHttp(Socket socket, Endpoint server, boolean isLarge)
+      throws IOException {
+    String request =
+        "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nPadding: %s\r\n\r\n"
+            .formatted(CHECK_PATH, server, isLarge ? PADDING : ".");
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+    InputStream in = socket.getInputStream();
+    StringBuilder text = new StringBuilder();
+    byte[] buffer = new byte[MAX_ANSWER_BYTES];
+    for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+      text.append(new String(buffer, 0, count, ISO_8859_1));
+      if (text.indexOf(answer().substring(PADDING.length())) >= 0) {
+        return Optional.empty();
+      }
+      String start = text.substring(0, Math.min(text.length(), HTTP_OK.length()));
+      if (!HTTP_OK.startsWith(start) || END.matcher(text).find() || text.length() > buffer.length) {
+        break;
+      }
+    }
+    if (text.isEmpty()) {
+      throw new EOFException();
+    }
+    return Optional.of(
+        text.indexOf(PADDING + "\nSealift ") >= 0
+            ? "it is another port of Sealift"
+            : "it says " + shown(text.toString()));
+  }
+
+  /** Asks for topics by ids that do not exist, which needs no access rule. */
+  private static Optional<String> askKafka(Socket socket, boolean isLarge) throws IOException {
+    int topics = isLarge ? UNKNOWN_TOPICS : 1;
+    ByteBuffer request = ByteBuffer.allocate(19 + 18 * topics);
+    request.putInt(request.capacity() - Integer.BYTES);
+    request.putShort(METADATA).putShort(METADATA_VERSION).putInt(CORRELATION);
+    // The zeros are an empty client id, absent names and tags, and options that are off.
+    request.put(new byte[3]).put((byte) (topics + 1));
+    for (int i = 0; i < topics; i++) {
+      request.putLong(CORRELATION).putLong(i).put(new byte[2]);
+    }
+    socket.getOutputStream().write(request.array());
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    ByteBuffer head = ByteBuffer.allocate(Long.BYTES).putLong(in.readLong());
+    if (head.getInt(Integer.BYTES) != CORRELATION) {
+      return Optional.of("it says " + shown(new String(head.array(), ISO_8859_1)));
+    }
+    in.skipNBytes(Math.min(head.getInt(0) - Integer.BYTES, MAX_ANSWER_BYTES));
+    return Optional.empty();
+  }
+
+  /** The start of a stranger's text. */
+  static String shown(String text) {
+    String line = text.lines().findFirst().orElse("");
+    return Quotation.value(line.substring(0, Math.min(line.length(), MAX_SHOWN)));
+  }
+}

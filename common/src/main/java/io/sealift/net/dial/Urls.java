@@ -1,0 +1,58 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Objects;
+
+/** What the URLs of web servers and of proxies have in common. */
+public final class Urls {
+  private Urls() {}
+
+  /** The URL's port, or the standard one of its scheme. */
+  public static int port(URI url) {
+    return url.getPort() < 0 ? standardPort(url) : url.getPort();
+  }
+
+  /** The server of a URL. */
+  public static Endpoint server(URI url) throws UnknownHostException {
+    try {
+      return new Endpoint(Objects.toString(url.getHost(), ""), port(url));
+    } catch (IllegalArgumentException e) {
+      throw (UnknownHostException) new UnknownHostException(e.getMessage()).initCause(e);
+    }
+  }
+
+  /** The value of the header {@code Host}. */
+  public static String hostHeader(URI url) {
+    return port(url) == standardPort(url) ? url.getHost() : url.getHost() + ":" + url.getPort();
+  }
+
+  private static int standardPort(URI url) {
+    return "https".equals(url.getScheme()) ? 443 : 80;
+  }
+
+  /**
+   * Decodes a path or credentials. A plus sign stays.
+   *
+   * @throws IllegalArgumentException if an escape is malformed
+   */
+  public static String decoded(String text) {
+    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  /** Returns {@code USER:PASSWORD} from a URL's encoded credentials. The password may be empty. */
+  public static String credentials(String encoded) {
+    String decoded = decoded(encoded);
+    return decoded.contains(":") ? decoded : decoded + ":";
+  }
+
+  /** The value of a header for Basic authentication (RFC 7617). */
+  public static String basic(String credentials) {
+    return "Basic "
+        + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+  }
+}

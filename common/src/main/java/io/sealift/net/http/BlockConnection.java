@@ -1,0 +1,361 @@
+package io.sealift.net.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.Dialer;
+import io.sealift.protocol.message.Endpoint;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One HTTP/1.1 connection to a block port. The bodies of the request and of the response can be
+ * open at the same time. The JDK's client needs several times as much processor time for each byte.
+ *
+ * <p>Every wait ends with the stop signal, an interrupt or a timeout. Every problem of the
+ * connection is a {@code SOURCE_UNREACHABLE}. Confined to one thread at a time.
+ */
+public final class BlockConnection implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BlockConnection.class);
+  private static final String LINE_END = "\r\n";
+  private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
+  private static final int MAX_LINE_CHARS = 10;
+
+  /** The JDK copies all bytes that a write is offered, also if the socket takes only a few. */
+  private static final int MAX_WRITE_BYTES = 256 << 10;
+
+  /** How often arriving bytes extend the wait of one write: 15 minutes, at one message in 5 s. */
+  private static final int MAX_SIGNS_OF_LIFE = 180;
+
+  /** How long to wait for a connection, and for the next byte in either direction. */
+  public record Timeouts(Duration connect, Duration progress) {
+    public static final Timeouts DEFAULT =
+        new Timeouts(Duration.ofSeconds(5), Duration.ofSeconds(15));
+  }
+
+  private final Endpoint endpoint;
+  private final SocketChannel channel;
+  private final Selector selector;
+  private final Duration progress;
+  private final ByteBuffer arrived = ByteBuffer.allocate(ResponseHead.MAX_BYTES).limit(0);
+  private final long roundTripNanos;
+  private boolean answered;
+  private boolean broken;
+
+  /** The rest of the response's body, or of its current chunk. */
+  private long bodyBytes;
+
+  private boolean chunked;
+  private boolean inChunk;
+
+  private BlockConnection(Dialed dialed, Duration progress) throws IOException {
+    this.endpoint = dialed.way().endpoint();
+    this.progress = progress;
+    this.channel = dialed.channel();
+    this.roundTripNanos = dialed.roundTripNanos();
+    try {
+      channel.configureBlocking(false);
+      this.selector = Selector.open();
+    } catch (IOException e) {
+      dialed.close();
+      throw e;
+    }
+  }
+
+  public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
+      throws FailureException {
+    return open(Dialer.of(endpoint), timeouts, stop);
+  }
+
+  public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
+      throws FailureException {
+    try {
+      return new BlockConnection(port.open(timeouts.connect(), stop::check), timeouts.progress());
+    } catch (IOException e) {
+      throw failure(port.endpoint(), e);
+    }
+  }
+
+  public Endpoint endpoint() {
+    return endpoint;
+  }
+
+  /** How long it took to connect, which is one round trip. */
+  public long roundTripNanos() {
+    return roundTripNanos;
+  }
+
+  /** Whether the connection broke before any answer to the last request, as an idle one does. */
+  public boolean wasStale() {
+    return broken && !answered;
+  }
+
+  /**
+   * Formats the head of a request. Omits fields with an empty value.
+   *
+   * @param fields a name, its value, the next name, and so on
+   * @throws IllegalArgumentException if a text has a control character
+   */
+  public static String head(String method, String path, Endpoint host, String... fields) {
+    List<String> lines =
+        new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
+    lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.OWN);
+    for (int i = 0; i < fields.length; i += 2) {
+      if (!fields[i + 1].isEmpty()) {
+        lines.add(fields[i] + ": " + fields[i + 1]);
+      }
+    }
+    if (lines.stream().flatMapToInt(String::chars).anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("the head of a request has a control character");
+    }
+    return String.join(LINE_END, lines) + LINE_END + LINE_END;
+  }
+
+  /** Sends one or more {@linkplain #head heads} of requests. */
+  public void send(String heads, StopSignal stop) throws FailureException {
+    answered = false;
+    write(stop, ascii(heads));
+  }
+
+  /**
+   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body.
+   */
+  public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
+    ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
+    while (bytes.remaining() > MAX_WRITE_BYTES) {
+      write(stop, size, bytes.slice(bytes.position(), MAX_WRITE_BYTES));
+      bytes.position(bytes.position() + MAX_WRITE_BYTES);
+    }
+    write(stop, size, bytes, ascii(LINE_END));
+  }
+
+  private static ByteBuffer ascii(String text) {
+    return ByteBuffer.wrap(text.getBytes(US_ASCII));
+  }
+
+  private void write(StopSignal stop, ByteBuffer... parts) throws FailureException {
+    stop.check();
+    long since = System.nanoTime();
+    int unread = 0;
+    int signsOfLife = 0;
+    try {
+      while (parts[parts.length - 1].hasRemaining()) {
+        if (channel.write(parts) > 0) {
+          since = System.nanoTime();
+          continue;
+        }
+        // A peer that keeps a low rate reads nothing for minutes, but it still sends messages.
+        int now = channel.socket().getInputStream().available();
+        if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
+          unread = now;
+          since = System.nanoTime();
+        }
+        await(SelectionKey.OP_WRITE, since, progress, stop);
+      }
+    } catch (IOException e) {
+      broken = true;
+      throw failure(endpoint, e);
+    }
+  }
+
+  /** Reads the head of the next response. The body of the one before must have been read. */
+  public ResponseHead readHead(StopSignal stop) throws FailureException {
+    // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
+    long since = System.nanoTime();
+    arrived.compact();
+    Optional<ResponseHead> head = ResponseHead.parse(arrived, this::failure);
+    while (head.isEmpty()) {
+      read(arrived, since, stop);
+      head = ResponseHead.parse(arrived, this::failure);
+    }
+    chunked = head.get().contentLength() == ResponseHead.CHUNKED;
+    inChunk = false;
+    bodyBytes = chunked ? 0 : head.get().contentLength();
+    return head.get();
+  }
+
+  /** Fills the buffer from the response's body. Fails if the body ends first. */
+  public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
+    int limit = target.limit();
+    try {
+      while (target.position() < limit) {
+        if (bodyBytes == 0) {
+          startChunk(stop);
+        }
+        int start = target.position();
+        target.limit(start + (int) Math.min(limit - start, bodyBytes));
+        readSome(target, stop);
+        bodyBytes -= target.position() - start;
+      }
+    } finally {
+      target.limit(limit);
+    }
+  }
+
+  private void readSome(ByteBuffer target, StopSignal stop) throws FailureException {
+    if (!arrived.hasRemaining() && target.remaining() >= arrived.capacity()) {
+      read(target, System.nanoTime(), stop);
+      return;
+    }
+    fill(stop);
+    int count = Math.min(arrived.remaining(), target.remaining());
+    target.put(arrived.array(), arrived.position(), count);
+    arrived.position(arrived.position() + count);
+  }
+
+  /** Reads the end of a chunked body, so that the connection can carry another request. */
+  public void endChunks(StopSignal stop) throws FailureException {
+    if (bodyBytes > 0
+        || !inChunk
+        || !readLine(stop).isEmpty()
+        || !readLine(stop).equals("0")
+        || !readLine(stop).isEmpty()) {
+      throw failure("its answer is malformed");
+    }
+  }
+
+  private void startChunk(StopSignal stop) throws FailureException {
+    if (chunked) {
+      String size = inChunk && !readLine(stop).isEmpty() ? "" : readLine(stop);
+      if (!CHUNK_SIZE.matcher(size).matches()) {
+        throw failure("its answer is malformed");
+      }
+      bodyBytes = HexFormat.fromHexDigitsToLong(size);
+      chunked = bodyBytes > 0;
+      inChunk = chunked;
+    }
+    if (bodyBytes == 0) {
+      throw failure("its answer ended early");
+    }
+  }
+
+  private String readLine(StopSignal stop) throws FailureException {
+    StringBuilder line = new StringBuilder();
+    while (line.indexOf(LINE_END) < 0) {
+      if (line.length() == MAX_LINE_CHARS) {
+        throw failure("its answer is malformed");
+      }
+      fill(stop);
+      line.append((char) arrived.get());
+    }
+    return line.substring(0, line.length() - LINE_END.length());
+  }
+
+  private void fill(StopSignal stop) throws FailureException {
+    if (!arrived.hasRemaining()) {
+      try {
+        read(arrived.clear(), System.nanoTime(), stop);
+      } finally {
+        arrived.flip();
+      }
+    }
+  }
+
+  /** Whether more bytes were taken from the socket than were read. Forbids a reuse. */
+  public boolean hasUnreadBytes() {
+    return arrived.hasRemaining();
+  }
+
+  /** Whether unread bytes have arrived, or the connection has ended. Never waits. */
+  public boolean hasInput() throws FailureException {
+    // The line end after a chunk is no sign of another chunk.
+    int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;
+    if (arrived.remaining() > framing) {
+      return true;
+    }
+    try {
+      return channel.read(arrived.compact()) < 0 || arrived.position() > framing;
+    } catch (IOException e) {
+      throw failure(endpoint, e);
+    } finally {
+      arrived.flip();
+    }
+  }
+
+  /** Reads at least one byte from the socket. */
+  private void read(ByteBuffer target, long since, StopSignal stop) throws FailureException {
+    try {
+      int count = channel.read(target);
+      while (count == 0) {
+        await(SelectionKey.OP_READ, since, progress, stop);
+        count = channel.read(target);
+      }
+      if (count < 0) {
+        throw new IOException("it was closed");
+      }
+      answered = true;
+    } catch (IOException e) {
+      broken = true;
+      throw failure(endpoint, e);
+    }
+  }
+
+  private void await(int operation, long since, Duration timeout, StopSignal stop)
+      throws IOException, FailureException {
+    stop.check();
+    if (Thread.currentThread().isInterrupted()) {
+      throw failure("the wait was interrupted");
+    }
+    if (System.nanoTime() - since > timeout.toNanos()) {
+      throw failure(
+          switch (operation) {
+            case SelectionKey.OP_WRITE -> "it took no byte for %d s".formatted(timeout.toSeconds());
+            default ->
+                answered
+                    ? "no byte came for %d s".formatted(timeout.toSeconds())
+                    : "it does not answer";
+          });
+    }
+    channel.register(selector, operation);
+    selector.select(StopSignal.CHECK_MILLIS);
+    selector.selectedKeys().clear();
+    stop.check();
+  }
+
+  /** A {@code SOURCE_UNREACHABLE} that names the endpoint and this reason. */
+  public FailureException failure(String reason) {
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason));
+  }
+
+  /** A {@code SOURCE_UNREACHABLE} for a connection to this endpoint. */
+  public static FailureException failure(Endpoint endpoint, IOException cause) {
+    String reason = Objects.toString(cause.getMessage(), cause.getClass().getSimpleName());
+    if (cause instanceof UnknownHostException) {
+      reason = "its name does not resolve";
+    } else if (cause instanceof SocketTimeoutException) {
+      reason = "it does not accept a connection";
+    }
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, message(endpoint, reason), cause);
+  }
+
+  private static String message(Endpoint endpoint, String reason) {
+    return "the connection to %s failed: %s".formatted(endpoint, reason);
+  }
+
+  @Override
+  public void close() {
+    try (selector) {
+      channel.close();
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("closing a connection failed");
+    }
+  }
+}

@@ -1,0 +1,35 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** A handler that needs to know how old its records are. See {@link RecordAge}. */
+public abstract class AgeAwareHandler implements RecordHandler {
+  private final RecordAge age;
+
+  /** The clock is this machine's, to compare with the times of old records. */
+  protected AgeAwareHandler(InstantSource clock) {
+    this.age = new RecordAge(clock);
+  }
+
+  protected final Duration ageOf(ConsumerRecord<?, ?> record) {
+    return age.of(record);
+  }
+
+  protected final boolean isNew(ConsumerRecord<?, ?> record) {
+    return age.isNew(record);
+  }
+
+  @Override
+  public final void readingFrom(Map<TopicPartition, Long> ends) {
+    age.readingFrom(ends);
+  }
+
+  @Override
+  public final void recordsLost(String topic) {
+    age.recreated(topic);
+  }
+}

@@ -1,0 +1,57 @@
+package io.sealift.net.kafka;
+
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.WakeupException;
+
+/**
+ * Ends the waits of a Kafka consumer when the {@link WallClock} goes back. Each consumer needs a
+ * separate object.
+ */
+public final class ClientClock implements AutoCloseable {
+  private final WallClock wall;
+  private final Runnable wakeup;
+  private final int stepsBefore;
+
+  /**
+   * Creates the clock of a consumer that was just created.
+   *
+   * @param wakeup ends the consumer's current or next call with a {@link WakeupException}
+   */
+  public ClientClock(Runnable wakeup) {
+    this(wakeup, WallClock.SYSTEM);
+  }
+
+  ClientClock(Runnable wakeup, WallClock wall) {
+    this.wall = wall;
+    this.wakeup = wakeup;
+    this.stepsBefore = wall.stepsBack();
+    wall.tell(wakeup);
+  }
+
+  /**
+   * Runs a poll of the consumer.
+   *
+   * @throws KafkaException if the wall clock went back, before or during the poll
+   */
+  public <R> R poll(Supplier<R> poll) {
+    try {
+      requireSteady();
+      return poll.get();
+    } catch (WakeupException e) {
+      requireSteady();
+      throw e;
+    }
+  }
+
+  private void requireSteady() {
+    if (wall.stepsBack() != stepsBefore) {
+      throw new KafkaException("the wall clock went back: a new client is needed");
+    }
+  }
+
+  @Override
+  public void close() {
+    wall.forget(wakeup);
+  }
+}

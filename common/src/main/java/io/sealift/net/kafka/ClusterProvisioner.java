@@ -1,0 +1,326 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the topics and access rules that a cluster needs in Kafka before its roles start. Can run
+ * any number of times. Deletes only topics and rules of removed regions. Other rules may belong to
+ * an operator, so they are only reported.
+ */
+public record ClusterProvisioner(KafkaSettings kafka) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClusterProvisioner.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final String RULES_CHANGED = "the access rules were changed";
+
+  /**
+   * The result of {@link #provision}.
+   *
+   * @param topics names of the created topics
+   * @param rules the created access rules and write limits, in words
+   * @param others existing access rules of the same principals that are not needed
+   * @param warnings broker settings that will keep agents from working
+   */
+  public record Outcome(
+      List<String> topics, List<String> rules, List<String> others, List<String> warnings) {
+    public Outcome {
+      topics = List.copyOf(topics);
+      rules = List.copyOf(rules);
+      others = List.copyOf(others);
+      warnings = List.copyOf(warnings);
+    }
+  }
+
+  /**
+   * Creates missing topics and rules, and returns when the brokers know them.
+   *
+   * @param agents the users of the regions that get access
+   * @throws IOException if Kafka refuses or does not answer, or if an existing topic is not as
+   *     required
+   */
+  public Outcome provision(
+      Collection<RegionId> regions, Map<RegionId, String> agents, short replicationFactor)
+      throws IOException, InterruptedException {
+    try {
+      List<String> topics =
+          new TopicProvisioner(kafka.admin()).provision(regions, replicationFactor);
+      try (Admin admin = Admin.create(kafka.admin())) {
+        return allow(
+            admin, topics, regions, agents, ShareGroupLimits.problems(admin, regions.size()));
+      }
+    } catch (KafkaException | TopicMismatchException e) {
+      throw notPrepared(e);
+    }
+  }
+
+  /** The same for the producers of accounts. Takes no access away: {@link #revoke} does that. */
+  public void provision(Producers producers, short replicationFactor)
+      throws IOException, InterruptedException {
+    if (producers.accounts().isEmpty()) {
+      return;
+    }
+    List<TopicDescription> topics =
+        producers.topics().stream()
+            .map(name -> TopicDescription.ofProducers(name, replicationFactor))
+            .toList();
+    try (Admin admin = Admin.create(kafka.admin())) {
+      TopicProvisioner.createMissing(admin, topics, replicationFactor);
+      WriteQuotas.provision(admin, producers.users().keySet());
+      createRules(admin, AccessRules.of(producers), present(admin));
+    } catch (KafkaException | TopicMismatchException e) {
+      throw notPrepared(e);
+    }
+  }
+
+  static IOException notPrepared(RuntimeException cause) {
+    return new IOException("cannot prepare Kafka: " + cause.getMessage(), cause);
+  }
+
+  /**
+   * The result of {@link #remove}.
+   *
+   * @param topics names of the deleted topics
+   * @param rules the deleted access rules, in words
+   */
+  public record Removed(List<String> topics, List<String> rules) {
+    public Removed {
+      topics = List.copyOf(topics);
+      rules = List.copyOf(rules);
+    }
+  }
+
+  /**
+   * Deletes the topics and share groups of removed regions, and the access rules that only these
+   * regions needed. No running coordinator may still know these regions, or it creates the topics
+   * again.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public Removed remove(Collection<RegionId> gone) throws IOException, InterruptedException {
+    Set<AclBinding> ofCoordinators = new HashSet<>(AccessRules.of(gone, Map.of()));
+    ofCoordinators.removeAll(AccessRules.of(List.of()));
+    List<String> rules =
+        new ArrayList<>(
+            revoke(user -> gone.stream().anyMatch(region -> Principals.isAgent(user, region))));
+    rules.addAll(words(deleteRules(ofCoordinators::contains)));
+    return new Removed(deleteTopics(gone), rules);
+  }
+
+  /**
+   * Deletes all rules and limits of these users, also for open connections. Returns the rules in
+   * words.
+   */
+  public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
+    List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
+    if (rules.isEmpty()) {
+      return List.of();
+    }
+    try (Admin admin = Admin.create(kafka.admin())) {
+      WriteQuotas.remove(admin, rules.stream().map(ClusterProvisioner::userOf).distinct().toList());
+      return words(rules);
+    } catch (KafkaException e) {
+      throw new IOException("cannot delete write limits: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the users that have the access of a region's agents. */
+  public List<String> agents() throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      return present(admin).stream()
+          .filter(rule -> rule.pattern().name().equals(Topics.DIRECTIVES))
+          .map(ClusterProvisioner::userOf)
+          .filter(user -> user.startsWith(Principals.AGENTS))
+          .toList();
+    } catch (KafkaException e) {
+      throw new IOException("cannot read access rules: " + e.getMessage(), e);
+    }
+  }
+
+  private static String userOf(AclBinding rule) {
+    return rule.entry().principal().replaceFirst("^" + AccessRules.user(""), "");
+  }
+
+  private List<AclBinding> deleteRules(Predicate<AclBinding> isGone)
+      throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      List<AclBinding> rules = present(admin).stream().filter(isGone).toList();
+      AdminAnswers.value(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
+      awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
+      return rules;
+    } catch (KafkaException e) {
+      throw new IOException("cannot delete access rules: " + e.getMessage(), e);
+    }
+  }
+
+  /** Deletes the topics and share groups of removed regions. Returns the topics' names. */
+  public List<String> deleteTopics(Collection<RegionId> gone)
+      throws IOException, InterruptedException {
+    Set<String> topics = new TreeSet<>(topics(gone));
+    topics.removeAll(topics(List.of()));
+    try (Admin admin = Admin.create(kafka.admin())) {
+      topics.retainAll(AdminAnswers.value(admin.listTopics().names()));
+      for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {
+        try {
+          AdminAnswers.value(answer);
+        } catch (UnknownTopicOrPartitionException e) {
+          // The client repeats a request that a busy broker has already carried out.
+          LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
+        }
+      }
+      removeGroups(admin, gone);
+      awaitBrokers(
+          "topics were deleted",
+          () -> Collections.disjoint(AdminAnswers.value(admin.listTopics().names()), topics));
+      return List.copyOf(topics);
+    } catch (KafkaException e) {
+      throw new IOException("cannot remove %s from Kafka: %s".formatted(gone, e.getMessage()), e);
+    }
+  }
+
+  private static void removeGroups(Admin admin, Collection<RegionId> regions)
+      throws InterruptedException {
+    List<String> groups = regions.stream().map(Topics::agentGroup).toList();
+    for (var answer : admin.deleteShareGroups(groups).deletedGroups().values()) {
+      try {
+        AdminAnswers.value(answer);
+      } catch (GroupIdNotFoundException
+          | GroupNotEmptyException
+          | UnknownTopicOrPartitionException e) {
+        // A group with members stays. It does no harm without its topic.
+        LOGGER.atDebug().addKeyValue("reason", e.toString()).log("share group not deleted");
+      }
+    }
+  }
+
+  /**
+   * Deletes the journal, if it exists, and with it the state of the whole cluster. {@link
+   * #provision} creates an empty journal. No coordinator may run.
+   *
+   * @return the names of the deleted topics
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public List<String> deleteJournal() throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      if (!AdminAnswers.value(admin.listTopics().names()).contains(Topics.JOURNAL)) {
+        return List.of();
+      }
+      AdminAnswers.value(admin.deleteTopics(List.of(Topics.JOURNAL)).all());
+      awaitBrokers(
+          "the journal was deleted",
+          () -> !AdminAnswers.value(admin.listTopics().names()).contains(Topics.JOURNAL));
+      return List.of(Topics.JOURNAL);
+    } catch (KafkaException e) {
+      throw new IOException("cannot delete the journal: " + e.getMessage(), e);
+    }
+  }
+
+  private static List<String> topics(Collection<RegionId> regions) {
+    return TopicDescription.all(regions, (short) 1).stream().map(TopicDescription::name).toList();
+  }
+
+  private static Outcome allow(
+      Admin admin,
+      List<String> topics,
+      Collection<RegionId> regions,
+      Map<RegionId, String> agents,
+      List<String> warnings)
+      throws InterruptedException, IOException {
+    Set<AclBinding> wanted = AccessRules.of(regions, agents);
+    Collection<AclBinding> present = present(admin);
+    List<AclBinding> missing = createRules(admin, wanted, present);
+    Set<String> users = new HashSet<>();
+    wanted.forEach(rule -> users.add(rule.entry().principal()));
+    List<AclBinding> others = new ArrayList<>(present);
+    // Coordinators also have the rules of regions that this call does not name.
+    Set<AclBinding> ofAll =
+        AccessRules.of(
+            AdminAnswers.value(admin.listTopics().names()).stream()
+                .filter(topic -> topic.startsWith(Topics.ALL_AGENTS))
+                .map(Topics::regionOf)
+                .toList(),
+            Map.of());
+    others.removeIf(
+        rule ->
+            wanted.contains(rule)
+                || ofAll.contains(rule)
+                || AccessRules.answersProducers(rule)
+                || !users.contains(rule.entry().principal()));
+    List<String> made = new ArrayList<>(words(missing));
+    made.addAll(WriteQuotas.provision(admin, agents.values()));
+    return new Outcome(topics, made, words(others), warnings);
+  }
+
+  /** Returns the rules that were missing. */
+  private static List<AclBinding> createRules(
+      Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
+      throws InterruptedException, IOException {
+    List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
+    AdminAnswers.value(admin.createAcls(missing).all());
+    awaitBrokers(RULES_CHANGED, () -> present(admin).containsAll(missing));
+    return missing;
+  }
+
+  private static Collection<AclBinding> present(Admin admin)
+      throws InterruptedException, IOException {
+    try {
+      return AdminAnswers.value(admin.describeAcls(AclBindingFilter.ANY).values());
+    } catch (SecurityDisabledException e) {
+      throw new IOException(
+          "cannot prepare Kafka: its brokers have no authorizer; set authorizer.class.name", e);
+    }
+  }
+
+  /** A condition that the brokers can check. */
+  private interface Condition {
+    boolean isTrue() throws InterruptedException, IOException;
+  }
+
+  // The controller confirms a change before all brokers know it, and the brokers decide.
+  private static void awaitBrokers(String change, Condition known)
+      throws InterruptedException, IOException {
+    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+    while (!known.isTrue()) {
+      if (retries.isOver()) {
+        throw new IOException(
+            "%s, but the brokers do not know it after %d s".formatted(change, TIMEOUT.toSeconds()));
+      }
+      retries.pause();
+    }
+  }
+
+  private static List<String> words(Collection<AclBinding> rules) {
+    return rules.stream()
+        .map(
+            rule ->
+                "%s may %s %s %s"
+                    .formatted(
+                        rule.entry().principal(),
+                        rule.entry().operation(),
+                        rule.pattern().resourceType(),
+                        rule.pattern().name()))
+        .sorted()
+        .toList();
+  }
+}

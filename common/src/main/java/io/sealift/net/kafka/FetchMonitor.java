@@ -1,0 +1,99 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Polls consumers, and detects when Kafka does not deliver existing records. This happens when a
+ * broker cannot read its own disk. The client either hides the broker's error and repeats the
+ * request hundreds of times a second, without end. Or it treats the error as a defect. Confined to
+ * the consumers' thread.
+ */
+public final class FetchMonitor {
+  private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  // Without new records, each request waits for half a second or more. So this many requests in a
+  // second are not normal.
+  private static final double MANY_FETCHES = 20;
+
+  private @Nullable KafkaConsumer<?, ?> watched;
+  private List<? extends Metric> counters = List.of();
+  private double fetches;
+  private Map<TopicPartition, Long> behind = Map.of();
+  private long checkedAt = System.nanoTime();
+
+  /**
+   * Polls a consumer, which may be another one than before.
+   *
+   * @throws KafkaException also if existing records are not delivered after many requests, or if
+   *     the client does not understand the broker's answer
+   */
+  public <K, V> ConsumerRecords<K, V> poll(KafkaConsumer<K, V> consumer, Duration timeout) {
+    ConsumerRecords<K, V> records;
+    try {
+      records = consumer.poll(timeout);
+    } catch (IllegalStateException e) {
+      throw new KafkaException(String.valueOf(e.getMessage()), e);
+    }
+    if (records.isEmpty() && System.nanoTime() - checkedAt > INTERVAL_NANOS) {
+      check(consumer);
+    }
+    return records;
+  }
+
+  private void check(KafkaConsumer<?, ?> consumer) {
+    checkedAt = System.nanoTime();
+    if (!consumer.equals(watched)) {
+      watched = consumer;
+      counters = counters(consumer);
+      fetches = 0;
+    }
+    double before = fetches;
+    fetches = counters.stream().mapToDouble(metric -> (Double) metric.metricValue()).sum();
+    try {
+      behind = fetches - before < MANY_FETCHES ? Map.of() : behind(consumer);
+    } catch (TimeoutException e) {
+      // TopicMonitor checks whether Kafka answers at all.
+      behind = Map.of();
+    }
+  }
+
+  private static List<? extends Metric> counters(KafkaConsumer<?, ?> consumer) {
+    return consumer.metrics().values().stream()
+        .filter(metric -> metric.metricName().name().equals("fetch-total"))
+        .toList();
+  }
+
+  private Map<TopicPartition, Long> behind(KafkaConsumer<?, ?> consumer) {
+    Map<TopicPartition, Long> found = new HashMap<>();
+    consumer
+        .endOffsets(consumer.assignment(), TIMEOUT)
+        .forEach(
+            (partition, end) -> {
+              long position = consumer.position(partition, TIMEOUT);
+              if (position < end) {
+                found.put(partition, position);
+                refuse(partition, position, end);
+              }
+            });
+    return found;
+  }
+
+  private void refuse(TopicPartition partition, long position, long end) {
+    if (behind.getOrDefault(partition, -1L) == position) {
+      throw new KafkaException(
+          "%s has records from offset %d to %d, but Kafka does not deliver them"
+              .formatted(partition, position, end));
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.sealift.net.kafka;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.net.dial.PathFault;
+import io.sealift.runtime.telemetry.MetricNames;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The current problems of this process with Kafka. Each part of the process reports every failed
+ * attempt, and tries again within seconds. So a problem that is no longer reported is over. Safe
+ * for use by many threads.
+ */
+public final class KafkaHealth {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaHealth.class);
+  private static final long MEMORY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final String KAFKA = "Kafka";
+  private final Map<String, Problem> problems = new TreeMap<>();
+
+  private Optional<PathFault> path = Optional.empty();
+
+  private record Problem(String reason, long reportedAt, boolean lasts) {}
+
+  /** Starts without problems. A gauge shows how many parts have one. */
+  public KafkaHealth(MeterRegistry meters) {
+    meters.gauge(MetricNames.KAFKA_PROBLEMS, this, KafkaHealth::count);
+  }
+
+  /**
+   * Reports a failed attempt.
+   *
+   * @param part the part that failed, in words: {@code topic sealift.directives}
+   * @param reason why the attempt failed; logged if the part worked before
+   */
+  public void report(String part, String reason) {
+    report(part, new Problem(reason, System.nanoTime(), false));
+  }
+
+  /**
+   * Reports a failure of a part that may take long to try again. The problem lasts until {@link
+   * #resolved} is called.
+   */
+  public void reportLasting(String part, String reason) {
+    report(part, new Problem(reason, System.nanoTime(), true));
+  }
+
+  private synchronized void report(String part, Problem problem) {
+    forgetOld();
+    if (problems.put(part, problem) == null) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("reason", part + ": " + problem.reason())
+          .log("problem with Kafka");
+    }
+  }
+
+  public synchronized void resolved(String part) {
+    problems.remove(part);
+  }
+
+  public synchronized void unreachable() {
+    report(KAFKA, "does not answer" + path.map(fault -> ": " + fault).orElse(""));
+  }
+
+  /** Takes the result of a check of the path, and logs each new fault. */
+  synchronized void pathHas(Optional<PathFault> fault) {
+    if (fault.isPresent() && !fault.equals(path)) {
+      LOGGER.atWarn().addKeyValue("reason", KAFKA + ": " + fault.get()).log("problem with Kafka");
+    }
+    path = fault;
+  }
+
+  public synchronized void reachable() {
+    path = Optional.empty();
+    resolved(KAFKA);
+  }
+
+  /** Whether no broker has answered lately. */
+  public synchronized boolean isUnreachable() {
+    forgetOld();
+    return problems.containsKey(KAFKA);
+  }
+
+  public synchronized Optional<String> problem() {
+    forgetOld();
+    return problems.entrySet().stream()
+        .findFirst()
+        .map(problem -> problem.getKey() + ": " + problem.getValue().reason());
+  }
+
+  private synchronized int count() {
+    forgetOld();
+    return problems.size();
+  }
+
+  private void forgetOld() {
+    long now = System.nanoTime();
+    problems
+        .values()
+        .removeIf(problem -> !problem.lasts() && now - problem.reportedAt() > MEMORY_NANOS);
+  }
+}

@@ -1,0 +1,359 @@
+package io.sealift.net.kafka;
+
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.runtime.config.ConfigCheck;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigType;
+import io.sealift.runtime.config.Loopback;
+import io.sealift.runtime.config.OpenKeys;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * The address of Kafka, and the properties of all Kafka clients in Sealift. Operators can add
+ * properties (security, timeouts), but cannot override those that are needed for correct results.
+ * Keys are text, values are bytes.
+ */
+public final class KafkaSettings {
+  /**
+   * The largest record in any topic, in bytes. Tasks and journal entries of images with very many
+   * segments can be this large.
+   */
+  public static final int MAX_RECORD_BYTES = 8 << 20;
+
+  /** The prefix for an operator's client properties in the configuration. */
+  public static final OpenKeys CLIENT_KEYS = new OpenKeys("kafka.client.", KafkaSettings::problem);
+
+  private static final int MAX_VALUE_CHARS = 8_192;
+  private static final int MAX_PEM_CHARS = 256 << 10;
+  private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,200}");
+
+  // Only certificates and keys in text form may have several lines.
+  private static final Set<String> PEM =
+      Set.of(
+          SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
+          SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG,
+          SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG);
+
+  /** Allows clients to connect without TLS. */
+  public static final ConfigKey<Boolean> CLEAR_TEXT =
+      ConfigKey.withDefault(
+          "kafka.clear-text",
+          ConfigType.BOOLEAN,
+          "false",
+          "Allows connections without TLS to brokers on other machines. Anyone on the network can"
+              + " then read all messages or impersonate a coordinator.");
+
+  private static final Set<String> WITH_TLS = Set.of("SSL", "SASL_SSL");
+
+  private static final Map<String, Object> CLIENT =
+      Map.of(
+          CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG,
+          false,
+          CommonClientConfigs.RECONNECT_BACKOFF_MS_CONFIG,
+          100L,
+          CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG,
+          2_000L,
+          CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG,
+          100L);
+
+  private static final Map<String, Object> PRODUCER =
+      Map.of(
+          ProducerConfig.ACKS_CONFIG,
+          "all",
+          ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG,
+          true,
+          ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
+          MAX_RECORD_BYTES,
+          ProducerConfig.PARTITIONER_CLASS_CONFIG,
+          FirstPartition.class.getName(),
+          ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG,
+          StringSerializer.class.getName(),
+          ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG,
+          ByteArraySerializer.class.getName());
+
+  // Without "earliest", a new group or expired offsets would silently skip records.
+  private static final Map<String, Object> CONSUMER =
+      Map.of(
+          ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+          false,
+          ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+          "earliest",
+          ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
+          false,
+          ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+          "read_committed",
+          ConsumerConfig.CHECK_CRCS_CONFIG,
+          true,
+          ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG,
+          StringDeserializer.class.getName(),
+          ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG,
+          ByteArrayDeserializer.class.getName());
+
+  // How long a broker waits for records before it answers a fetch; new records are sent at once.
+  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Members of groups wait
+  // less, because they can only stop after their last fetch was answered. Members that take
+  // single records also ask one broker after the other.
+  private static final int IDLE_FETCH_MILLIS = 2_000;
+
+  // A share consumer refuses these properties. It takes start and isolation level from the group's
+  // configuration.
+  private static final Set<String> NOT_FOR_SHARE_GROUPS =
+      Set.of(
+          ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+          ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+          ConsumerConfig.ISOLATION_LEVEL_CONFIG);
+
+  private final String bootstrapServers;
+  private final Map<String, String> extra;
+
+  /**
+   * Creates the settings for one Kafka cluster.
+   *
+   * @param extra further client properties, for example {@code security.protocol} and {@code ssl.*}
+   * @throws IllegalArgumentException if operators may not set one of them, or if a value is not one
+   *     line of up to 8192 characters. Certificates and keys in text form may have several lines
+   *     and 262,144 characters
+   */
+  public KafkaSettings(String bootstrapServers, Map<String, String> extra) {
+    if (bootstrapServers.isBlank() || !isLine(bootstrapServers)) {
+      throw new IllegalArgumentException(
+          "bootstrap servers must be host:port, separated by commas");
+    }
+    List<String> refused = extra.keySet().stream().filter(KafkaSettings::isOurs).sorted().toList();
+    if (!refused.isEmpty()) {
+      throw new IllegalArgumentException("Kafka client properties that may not be set: " + refused);
+    }
+    extra.forEach(KafkaSettings::require);
+    this.bootstrapServers = bootstrapServers;
+    this.extra = Map.copyOf(extra);
+  }
+
+  // Must not quote values, which may be credentials.
+  private static Optional<String> problem(String property, String value) {
+    if (isOurs(property)) {
+      return Optional.of("may not be set");
+    }
+    if (!NAME.matcher(property).matches()) {
+      return Optional.of("a name is up to 200 letters, digits, dots, dashes and underscores");
+    }
+    if (PEM.contains(property)) {
+      return value.length() <= MAX_PEM_CHARS
+          ? Optional.empty()
+          : Optional.of("must have at most %d characters".formatted(MAX_PEM_CHARS));
+    }
+    if (property.equals(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG)
+        && !value.equalsIgnoreCase(SslConfigs.DEFAULT_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM)) {
+      return Optional.of(
+          "must be https, or left out: otherwise anyone with a certificate of the cluster can"
+              + " pose as a broker");
+    }
+    return isLine(value)
+        ? Optional.empty()
+        : Optional.of("must be one line of at most %d characters".formatted(MAX_VALUE_CHARS));
+  }
+
+  private static void require(String property, String value) {
+    problem(property, value)
+        .ifPresent(
+            problem -> {
+              throw new IllegalArgumentException("%s: %s".formatted(property, problem));
+            });
+  }
+
+  private static boolean isLine(String value) {
+    return value.length() <= MAX_VALUE_CHARS && value.chars().noneMatch(Character::isISOControl);
+  }
+
+  /** Settings for a cluster that needs no credentials. */
+  public static KafkaSettings of(String bootstrapServers) {
+    return new KafkaSettings(bootstrapServers, Map.of());
+  }
+
+  // Config providers are refused, too: they would let a property read files and the environment.
+  private static boolean isOurs(String property) {
+    return PRODUCER.containsKey(property)
+        || CONSUMER.containsKey(property)
+        || property.startsWith("config.providers")
+        || property.equals(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
+        || property.equals(CommonClientConfigs.GROUP_ID_CONFIG)
+        || property.equals(CommonClientConfigs.GROUP_INSTANCE_ID_CONFIG)
+        || property.equals(CommonClientConfigs.CLIENT_ID_CONFIG)
+        || property.equals(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG)
+        || property.equals(ProducerConfig.TRANSACTIONAL_ID_CONFIG)
+        || property.endsWith("interceptor.classes");
+  }
+
+  /** Refuses connections without TLS to other machines, unless the operator allows them. */
+  public static ConfigCheck exposure(ConfigKey<String> servers) {
+    return values ->
+        values
+            .find(servers)
+            .filter(
+                named -> !isPrivate(named, values.open()) && !values.find(CLEAR_TEXT).orElse(false))
+            .map(
+                named ->
+                    "%s: connections to %s need TLS: set %ssecurity.protocol = SSL, or %s = true"
+                        .formatted(servers.name(), named, CLIENT_KEYS.prefix(), CLEAR_TEXT.name()))
+            .stream()
+            .toList();
+  }
+
+  /** Whether the traffic between clients and servers is encrypted, or stays on this machine. */
+  public static boolean isPrivate(String servers, Map<String, String> client) {
+    return hasTls(client)
+        || Arrays.stream(servers.split(",", -1))
+            .map(server -> server.strip().replaceFirst(":\\d+$", ""))
+            .allMatch(Loopback::isLoopback);
+  }
+
+  /** The PEM file with the clients' certificate and key, if they have one. */
+  public Optional<Path> clientCertificate() {
+    return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG))
+        .filter(file -> "PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG)))
+        .map(Path::of);
+  }
+
+  public boolean hasTls() {
+    return hasTls(extra);
+  }
+
+  private static boolean hasTls(Map<String, String> client) {
+    String protocol = client.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
+    return WITH_TLS.contains(protocol.toUpperCase(Locale.ROOT));
+  }
+
+  /**
+   * Settings for a reader at a site, which pays for each fetch. New records still arrive at once.
+   */
+  public KafkaSettings withLongFetches() {
+    Map<String, String> properties = new HashMap<>(extra);
+    long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Until the next announcement.
+    properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
+    properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
+    properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // An error also renews it.
+    // Closes the connection that only found the brokers, because keeping it alive costs traffic.
+    String idleMillis = Long.toString(waitMillis + 40_000);
+    properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
+    // It means nothing without a group, but the client warns of a longer one.
+    properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
+    return new KafkaSettings(bootstrapServers, properties);
+  }
+
+  public KafkaSettings at(String servers) {
+    return new KafkaSettings(servers, extra);
+  }
+
+  public String bootstrapServers() {
+    return bootstrapServers;
+  }
+
+  public Map<String, Object> admin() {
+    return with(Map.of());
+  }
+
+  /** Properties of an admin client that gives up each call after this time. */
+  public Map<String, Object> admin(Duration timeout) {
+    int millis = Math.toIntExact(timeout.toMillis());
+    return with(
+        Map.of(
+            CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+            millis,
+            CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
+            millis));
+  }
+
+  /** Properties of a producer that waits for all replicas and never writes a record twice. */
+  public Map<String, Object> producer() {
+    Map<String, Object> properties = with(PRODUCER);
+    // By default, each step of a job would wait 5 ms for further records.
+    properties.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 0);
+    return properties;
+  }
+
+  /**
+   * Properties of a producer for records without a fixed order. It writes to all partitions in
+   * turn, because each member of a share group reads only some partitions.
+   */
+  public Map<String, Object> spreadingProducer() {
+    Map<String, Object> properties = producer();
+    properties.put(ProducerConfig.PARTITIONER_CLASS_CONFIG, RoundRobinPartitioner.class.getName());
+    // Group members find new partitions within seconds, so the producer must find them as fast.
+    properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 10_000);
+    return properties;
+  }
+
+  /**
+   * Properties of a {@link #producer} with a transactional id. Earlier producers with this id can
+   * no longer write.
+   */
+  public Map<String, Object> transactionalProducer(String transactionalId) {
+    Map<String, Object> properties = producer();
+    properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
+    // A commit sends all records at once. Until then, they can fill batches.
+    properties.put(
+        ProducerConfig.LINGER_MS_CONFIG, extra.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "5"));
+    return properties;
+  }
+
+  /** Properties of a consumer without a group, which reads committed records from the beginning. */
+  public Map<String, Object> consumer() {
+    Map<String, Object> properties = with(CONSUMER);
+    properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, IDLE_FETCH_MILLIS);
+    return properties;
+  }
+
+  public Map<String, Object> consumer(String group) {
+    Map<String, Object> properties = with(CONSUMER);
+    properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+    return properties;
+  }
+
+  /** Properties of a member of a share group, which acknowledges each record itself. */
+  public Map<String, Object> shareConsumer(String group) {
+    Map<String, Object> properties = consumer(group);
+    properties.keySet().removeAll(NOT_FOR_SHARE_GROUPS);
+    properties.put(ConsumerConfig.SHARE_ACKNOWLEDGEMENT_MODE_CONFIG, "explicit");
+    return properties;
+  }
+
+  private Map<String, Object> with(Map<String, Object> fixed) {
+    Map<String, Object> properties = new HashMap<>(CLIENT);
+    if (hasTls()) {
+      properties.put(
+          SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
+    }
+    if (KafkaRoute.hasDeadAddress(bootstrapServers)) {
+      // Kafka tries the next address only after this time, and doubles it for each attempt. Its
+      // default of 10 s outlasts our calls.
+      properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
+    }
+    properties.putAll(extra);
+    properties.putAll(fixed);
+    properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+    return properties;
+  }
+
+  /** Omits the other properties, which may contain credentials. */
+  @Override
+  public String toString() {
+    return "KafkaSettings[" + bootstrapServers + "]";
+  }
+}

@@ -1,0 +1,102 @@
+package io.sealift.net.kafka;
+
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import io.sealift.security.tls.OwnCertificate;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a starting role wait for Kafka without a limit. Logs each new reason once.
+ *
+ * @param reasons also receives each new reason
+ */
+public record KafkaWait(KafkaSettings kafka, Consumer<String> reasons) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaWait.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The role's first request. */
+  @FunctionalInterface
+  public interface Request {
+    void send(Admin admin) throws InterruptedException;
+  }
+
+  /** Returns when a broker answers. */
+  public void untilReachable() throws InterruptedException {
+    until(admin -> AdminAnswers.value(admin.describeCluster().nodes()));
+  }
+
+  /**
+   * Repeats the request until it succeeds. A name lookup may delay an interrupt.
+   *
+   * @throws KafkaException if waiting does not help, for example for a wrong setting
+   */
+  public void until(Request request) throws InterruptedException {
+    Retries outage = new Retries(Backoff.CONNECTION);
+    Retries refusal = new Retries(Backoff.REFUSAL);
+    for (String logged = ""; ; ) {
+      String reason;
+      Retries retries = outage;
+      try {
+        send(request);
+        return;
+      } catch (IOException e) {
+        reason = String.valueOf(e.getMessage());
+      } catch (RetriableException e) {
+        reason =
+            KafkaPath.hidden(kafka)
+                .orElse(
+                    "Kafka does not answer; check its brokers, and the addresses that they"
+                        + " advertise");
+      } catch (AuthenticationException e) {
+        reason = KafkaPath.hidden(kafka).orElseGet(() -> explain(e));
+        retries = refusal;
+      } catch (AuthorizationException e) {
+        reason =
+            "Kafka gives no access: no coordinator has started, the region was removed, this"
+                + " machine was replaced, or a restore is not confirmed";
+        retries = refusal;
+      }
+      if (!reason.equals(logged)) {
+        LOGGER.atWarn().addKeyValue("reason", reason).log("waiting for Kafka");
+        reasons.accept(reason);
+        logged = reason;
+      }
+      retries.pause();
+    }
+  }
+
+  private void send(Request request) throws IOException, InterruptedException {
+    // For an unknown name, a client throws the same exception as for a wrong setting.
+    String unused = KafkaRoute.ownAddress(kafka.bootstrapServers());
+    Admin admin = Admin.create(kafka.admin(TIMEOUT));
+    try {
+      request.send(admin);
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  private String explain(AuthenticationException refused) {
+    try {
+      var unused = OwnCertificate.open(kafka.clientCertificate(), Instant.now());
+    } catch (IOException e) {
+      return e.getMessage() + "; but first check this machine's clock";
+    }
+    Throwable cause = refused;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return "authentication with Kafka fails (%s); check the credentials and this machine's clock"
+        .formatted(cause.getMessage());
+  }
+}

@@ -1,0 +1,85 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.RegionId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The names of the roles in Kafka. A role's name is the common name of its client certificate. */
+public final class Principals {
+  /** Tells brokers how to get the name from a certificate: {@code ssl.principal.mapping.rules}. */
+  public static final String MAPPING_RULE = "RULE:^.*CN=([^,]+).*$/$1/";
+
+  public static final String COORDINATOR = "coordinator";
+
+  /** The shared user that sends requests through Kafka, and reads the events of all accounts. */
+  public static final String PRODUCER = "producer";
+
+  public static final String MONITOR = "monitor";
+
+  /** The operator, one of the brokers' {@code super.users}. */
+  public static final String ADMIN = "admin";
+
+  /** How the names of all agents start. */
+  public static final String AGENTS = "agent-";
+
+  private static final String BROKERS = "broker-";
+
+  /** Lets monitoring check all agents by one name. No machine can have it. */
+  private static final String ANY_AGENT_HOST = "agent.sealift.invalid";
+
+  private Principals() {}
+
+  public static String agent(RegionId region) {
+    return AGENTS + region;
+  }
+
+  /** The agents of one generation of a region. So certificates of a removed region open nothing. */
+  public static String agent(RegionId region, int generation) {
+    return agent(region) + (generation == 1 ? "" : "." + generation);
+  }
+
+  /** The users of regions that were never removed. */
+  public static Map<RegionId, String> agents(Collection<RegionId> regions) {
+    Map<RegionId, String> users = new TreeMap<>();
+    regions.forEach(region -> users.put(region, agent(region)));
+    return users;
+  }
+
+  /** Whether the name is that of the region's agents, in any generation. */
+  public static boolean isAgent(String principal, RegionId region) {
+    return principal.matches(agent(region) + "(\\.\\d+)?");
+  }
+
+  /** The producer with this access key. It reads only the events of the key's account. */
+  public static String producer(String accessKeyId) {
+    return PRODUCER + "-" + accessKeyId;
+  }
+
+  /** Whether {@link #producer} has made this name. Other users of a shared Kafka are not ours. */
+  public static boolean isOfAccessKey(String principal) {
+    return principal.matches(producer("ak-[a-z0-9]{20}"));
+  }
+
+  /** One broker. All brokers are in {@code super.users}. */
+  public static String broker(int number) {
+    return BROKERS + number;
+  }
+
+  /**
+   * The names in a role's certificate. Only servers get {@code localhost}: another role could pose
+   * as the API with it.
+   */
+  public static Set<String> hosts(String principal, String ownHost) {
+    Set<String> hosts = new TreeSet<>(List.of(ownHost));
+    if (principal.startsWith(AGENTS)) {
+      hosts.add(ANY_AGENT_HOST);
+    } else if (principal.equals(COORDINATOR) || principal.startsWith(BROKERS)) {
+      hosts.add("localhost");
+    }
+    return hosts;
+  }
+}

@@ -1,0 +1,55 @@
+package io.sealift.net.kafka;
+
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/** Handles the records of a {@link TopicReader}, one at a time, on the reader's thread. */
+@FunctionalInterface
+public interface RecordHandler {
+  /**
+   * Handles one record. The value of a tombstone is null. If the handler does not understand a
+   * record, it must log and skip it: an exception stops the reader.
+   */
+  void handle(ConsumerRecord<String, byte[]> record);
+
+  /**
+   * Called after each poll, for each partition. The offset also passes the markers that end Kafka's
+   * transactions, which {@link #handle} never gets.
+   */
+  default void handledBefore(TopicPartition partition, long offset) {}
+
+  /**
+   * Called before the first record, and again if the connection broke before all old records were
+   * read.
+   *
+   * @param ends the current end of each partition; records from there on are new
+   */
+  default void readingFrom(Map<TopicPartition, Long> ends) {}
+
+  /**
+   * Called when records were lost, perhaps before they were handled. The topic was truncated, or
+   * deleted and created again. The reader continues at its start. An {@link IllegalStateException}
+   * stops the reader.
+   */
+  default void recordsLost(String topic) {}
+
+  /**
+   * Called when the reader of the journal was away for so long that Kafka may have removed
+   * tombstones. The reader starts again at the first record. A key was deleted if none of its
+   * records arrives before {@link #reachedEnd}.
+   */
+  default void readingAgain() {}
+
+  /** Called once, when all records from before the reader's start are handled. */
+  default void caughtUp() {}
+
+  /** Called from time to time, when the reader of the journal has handled all records. */
+  default void reachedEnd() {}
+
+  /**
+   * Called once, on the reader's thread, when an exception from {@link #handle} has stopped the
+   * reader.
+   */
+  default void failed(RuntimeException failure) {}
+}

@@ -1,0 +1,106 @@
+package io.sealift.net.kafka;
+
+import io.sealift.security.tls.LibraryTrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives each new connection of a Kafka client or broker the certificates that are in the files now.
+ * Kafka itself reads them only at the start. Open connections continue unchanged. If the new files
+ * cannot be used, the old certificates stay. Thread-safe.
+ */
+public final class ReloadingSslEngines implements SslEngineFactory {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingSslEngines.class);
+
+  static {
+    // For an outside Kafka, whose settings name no authorities.
+    LibraryTrust.install();
+  }
+
+  private Map<String, Object> settings = Map.of();
+  private SslEngineFactory engines = new DefaultSslEngineFactory();
+  private List<Long> loaded = List.of();
+
+  @Override
+  public synchronized void configure(Map<String, ?> given) {
+    settings = new HashMap<>(given);
+    load();
+  }
+
+  private void load() {
+    loaded = modificationTimes();
+    SslEngineFactory fresh = new DefaultSslEngineFactory();
+    fresh.configure(settings);
+    engines = fresh;
+  }
+
+  private List<Long> modificationTimes() {
+    return Stream.of(
+            SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG)
+        .map(
+            name ->
+                settings.get(name) instanceof String file
+                    ? Path.of(file).toFile().lastModified()
+                    : 0L)
+        .toList();
+  }
+
+  private synchronized SslEngineFactory current() {
+    if (!loaded.equals(modificationTimes())) {
+      try {
+        load();
+      } catch (KafkaException e) {
+        LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("certificate cannot be replaced");
+      }
+    }
+    return engines;
+  }
+
+  @Override
+  public SSLEngine createClientSslEngine(String host, int port, String identification) {
+    return current().createClientSslEngine(host, port, identification);
+  }
+
+  @Override
+  public SSLEngine createServerSslEngine(String host, int port) {
+    return current().createServerSslEngine(host, port);
+  }
+
+  @Override
+  public boolean shouldBeRebuilt(Map<String, Object> next) {
+    return current().shouldBeRebuilt(next);
+  }
+
+  @Override
+  public Set<String> reconfigurableConfigs() {
+    return current().reconfigurableConfigs();
+  }
+
+  @Override
+  public KeyStore keystore() {
+    return current().keystore();
+  }
+
+  @Override
+  public KeyStore truststore() {
+    return current().truststore();
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    engines.close();
+  }
+}

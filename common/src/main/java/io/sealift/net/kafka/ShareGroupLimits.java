@@ -1,0 +1,70 @@
+package io.sealift.net.kafka;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Broker settings that limit how many agents can work. Each agent is a member of its region's share
+ * group. Brokers refuse further members, and these agents get no work.
+ */
+public final class ShareGroupLimits {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroupLimits.class);
+  private static final String GROUP_SIZE = "group.share.max.size";
+  private static final String SESSIONS = "group.share.max.share.sessions";
+
+  /** The most that Kafka allows. */
+  private static final int MEMBERS = 1000;
+
+  private ShareGroupLimits() {}
+
+  /**
+   * Names each broker with a value that is too small, and the value to set. Empty if the client may
+   * not see the brokers' settings.
+   */
+  public static List<String> problems(Admin admin, int regions) throws InterruptedException {
+    List<ConfigResource> brokers =
+        AdminAnswers.value(admin.describeCluster().nodes()).stream()
+            .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
+            .toList();
+    Map<String, Map<String, String>> settings = new TreeMap<>();
+    try {
+      AdminAnswers.value(admin.describeConfigs(brokers).all())
+          .forEach((broker, config) -> settings.put(broker.name(), AdminAnswers.settings(config)));
+    } catch (AuthorizationException e) {
+      // "sealift init kafka" has already checked the limits, with an administrator's rights.
+      return List.of();
+    }
+    List<String> problems = new ArrayList<>();
+    settings.forEach((broker, values) -> problems.addAll(problems(broker, values, regions)));
+    return problems;
+  }
+
+  /** Warns about each broker with a value that is too small. */
+  public static void log(Admin admin, int regions) throws InterruptedException {
+    for (String problem : problems(admin, regions)) {
+      LOGGER.atWarn().addKeyValue("reason", problem).log("a broker allows too few agents");
+    }
+  }
+
+  static List<String> problems(String broker, Map<String, String> values, int regions) {
+    List<String> problems = new ArrayList<>();
+    new TreeMap<>(Map.of(GROUP_SIZE, MEMBERS, SESSIONS, MEMBERS * regions))
+        .forEach(
+            (name, least) -> {
+              String value = values.getOrDefault(name, least.toString());
+              if (Long.parseLong(value) < least) {
+                problems.add(
+                    "broker %s: %s is %s, so some agents may get no work; set it to %d and restart"
+                        .formatted(broker, name, value, least));
+              }
+            });
+    return problems;
+  }
+}

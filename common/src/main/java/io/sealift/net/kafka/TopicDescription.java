@@ -1,0 +1,197 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.RegionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.record.TimestampType;
+
+/** The configuration of one topic. Every topic is created with one partition. */
+record TopicDescription(String name, Map<String, String> config) {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final Duration SHORT = Duration.ofDays(1);
+  private static final Duration WEEK = Duration.ofDays(7);
+  private static final Duration MONTH = Duration.ofDays(30);
+  private static final Duration DECADES = Duration.ofDays(36_500);
+  private static final String SMALL_SEGMENT = String.valueOf(16 << 20);
+
+  /** Far more than a week's commands, or a month's events. */
+  private static final long MOST_BYTES = 4L << 30;
+
+  // With more partitions, these topics would lose the order of their records.
+  private static final Set<String> SINGLE_PARTITION =
+      Set.of(Topics.COPY_REQUESTS, Topics.COMMANDS, Topics.NONCES, Topics.JOURNAL, Topics.ARCHIVE);
+
+  TopicDescription {
+    config = Map.copyOf(config);
+  }
+
+  static List<TopicDescription> all(Collection<RegionId> regions, short replicationFactor) {
+    List<TopicDescription> topics = new ArrayList<>();
+    topics.add(unpacked(bounded(kept(Topics.COPY_REQUESTS, WEEK))));
+    topics.add(bounded(kept(Topics.DEAD_LETTERS, WEEK)));
+    topics.add(bounded(kept(Topics.COMMANDS, WEEK)));
+    topics.add(
+        kept(Topics.NONCES, HOUR)
+            .with(TopicConfig.SEGMENT_MS_CONFIG, HOUR.dividedBy(6).toMillis()));
+    topics.add(bounded(kept(Topics.JOB_EVENTS, MONTH)));
+    topics.add(compacted(Topics.DIRECTIVES));
+    topics.add(
+        compacted(Topics.JOURNAL)
+            .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
+    topics.add(
+        kept(Topics.ARCHIVE, DECADES)
+            .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
+    for (RegionId region : regions) {
+      topics.add(
+          kept(Topics.copyTasks(region), SHORT)
+              .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
+      topics.add(
+          compacted(Topics.views(region))
+              .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, KafkaSettings.MAX_RECORD_BYTES));
+      topics.add(ofSite(kept(Topics.reports(region), SHORT)));
+      topics.add(ofSite(forgetful(compacted(Topics.agents(region)))));
+    }
+    return topics.stream()
+        .map(TopicDescription::timed)
+        .map(t -> t.durable(replicationFactor))
+        .toList();
+  }
+
+  /** A topic for producers. It is small, because each account can fill one. */
+  static TopicDescription ofProducers(String name, short replicationFactor) {
+    return timed(kept(name, MONTH))
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+        .with(TopicConfig.RETENTION_BYTES_CONFIG, 256 << 20)
+        .durable(replicationFactor);
+  }
+
+  private static TopicDescription kept(String name, Duration retention) {
+    return new TopicDescription(name, Map.of())
+        .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE)
+        .with(TopicConfig.RETENTION_MS_CONFIG, retention.toMillis());
+  }
+
+  // Segments are small and end after an hour, and cleaning starts early, because a role reads each
+  // of these topics completely when it starts.
+  private static TopicDescription compacted(String name) {
+    return new TopicDescription(name, Map.of())
+        .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)
+        .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
+        .with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "60000")
+        .with(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.2")
+        .with(TopicConfig.SEGMENT_MS_CONFIG, Duration.ofHours(1).toMillis())
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
+  }
+
+  // The write quota counts compressed bytes, so compressed records are refused. A larger limit for
+  // them would not help, because it counts for each record of a batch.
+  private static TopicDescription ofSite(TopicDescription topic) {
+    return topic
+        .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
+        .with(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, 1 << 20)
+        .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
+        .with(TopicConfig.RETENTION_BYTES_CONFIG, 64 << 20);
+  }
+
+  // Clients must not be able to fill the brokers' disks.
+  private static TopicDescription bounded(TopicDescription topic) {
+    return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MOST_BYTES);
+  }
+
+  // Agents repeat their registrations. Without a time limit, the registration of a dead agent would
+  // stay forever.
+  private static TopicDescription forgetful(TopicDescription topic) {
+    return topic
+        .with(
+            TopicConfig.CLEANUP_POLICY_CONFIG,
+            TopicConfig.CLEANUP_POLICY_COMPACT + "," + TopicConfig.CLEANUP_POLICY_DELETE)
+        .with(TopicConfig.RETENTION_MS_CONFIG, SHORT.toMillis());
+  }
+
+  // The broker decompresses and measures records that clients write. Otherwise readers
+  // would have to decompress records of any size.
+  private static TopicDescription unpacked(TopicDescription topic) {
+    return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
+  }
+
+  // A broker refuses records from a writer if the writer's clock is an hour ahead. So brokers set
+  // the timestamps. Readers then compare with one clock instead of many.
+  private static TopicDescription timed(TopicDescription topic) {
+    return topic.with(
+        TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.LOG_APPEND_TIME.name);
+  }
+
+  private TopicDescription with(String property, Object value) {
+    Map<String, String> changed = new HashMap<>(config);
+    changed.put(property, String.valueOf(value));
+    return new TopicDescription(name, changed);
+  }
+
+  // With a replica on another broker, a record survives the loss of a page cache. A single broker
+  // must write the journal to the disk at once, and what leaves the journal for the archive.
+  private TopicDescription durable(short replicationFactor) {
+    if (replicationFactor >= 3) {
+      return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
+          .with(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, false);
+    }
+    return replicationFactor == 1 && Set.of(Topics.JOURNAL, Topics.ARCHIVE).contains(name)
+        ? with(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, 1)
+        : this;
+  }
+
+  NewTopic toNewTopic(short replicationFactor) {
+    return new NewTopic(name, 1, replicationFactor).configs(config);
+  }
+
+  /**
+   * Returns the properties of an existing topic that would lose records or their order. Empty if
+   * there are none.
+   */
+  List<String> problems(int actualPartitions, Map<String, String> actual) {
+    List<String> problems = new ArrayList<>();
+    partitionProblem(name, actualPartitions)
+        .ifPresent(problem -> problems.add("topic %s %s".formatted(name, problem)));
+    config.forEach(
+        (property, wanted) -> {
+          String found = actual.getOrDefault(property, "absent");
+          if (!isSound(property, wanted, found)) {
+            problems.add(
+                "topic %s must have %s=%s, not %s".formatted(name, property, wanted, found));
+          }
+        });
+    return problems.stream().sorted().toList();
+  }
+
+  /**
+   * Returns the problem, if a topic with this number of partitions would lose the order of its
+   * records.
+   */
+  static Optional<String> partitionProblem(String topic, int partitions) {
+    return SINGLE_PARTITION.contains(topic) && partitions != 1
+        ? Optional.of("must have 1 partition, not " + partitions)
+        : Optional.empty();
+  }
+
+  private static boolean isSound(String property, String wanted, String found) {
+    return switch (property) {
+      // One of the two policies alone keeps more records than both together.
+      case TopicConfig.CLEANUP_POLICY_CONFIG -> wanted.contains(found);
+      case TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
+          TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG ->
+          found.equals(wanted);
+      case TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+          TopicConfig.DELETE_RETENTION_MS_CONFIG,
+          TopicConfig.MAX_MESSAGE_BYTES_CONFIG ->
+          found.matches("\\d{1,19}") && Long.parseUnsignedLong(found) >= Long.parseLong(wanted);
+      default -> true;
+    };
+  }
+}

@@ -1,0 +1,178 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Schedule;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the topics of a role every two seconds: whether Kafka answers, and whether the topics
+ * exist, are still the same and allow the role's access. Kafka's clients do not report this. If no
+ * broker answers, they wait silently. If a topic was deleted and created again, they continue in
+ * the middle. Has threads.
+ */
+public final class TopicMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Just under the five minutes after which the client closes an idle connection. */
+  private static final int RESTING_INTERVALS = 140;
+
+  private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
+
+  /** Five minutes. This monitor's small requests may pass where those of other clients stall. */
+  private static final int GOOD_PATH_INTERVALS = 20;
+
+  private final KafkaHealth health;
+  private final Supplier<Map<String, Set<AclOperation>>> wanted;
+  private Map<String, Set<AclOperation>> topics = Map.of();
+  private final Consumer<String> recreated;
+  private final Map<String, Uuid> ids = new HashMap<>();
+  private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
+  private final SteadyClient<Admin> admin;
+  private final Schedule repeating = new Schedule("topic-monitor");
+  private volatile BooleanSupplier isResting = () -> false;
+  private int skipped;
+  private final Schedule pathChecks = new Schedule("kafka-path");
+  private int skippedPaths;
+
+  private TopicMonitor(
+      KafkaSettings settings,
+      KafkaHealth health,
+      Supplier<Map<String, Set<AclOperation>>> wanted,
+      Consumer<String> recreated) {
+    this.health = health;
+    this.wanted = wanted;
+    this.recreated = recreated;
+    this.admin = SteadyClient.admin(settings.admin(TIMEOUT));
+  }
+
+  /**
+   * Starts to watch the topics of a role.
+   *
+   * @param principal the role, as in {@link Principals}
+   * @param regions the regions of the cluster; for an agent, only its region
+   * @param recreated receives the name of a topic that was deleted and created again; must return
+   *     quickly
+   */
+  public static TopicMonitor start(
+      KafkaSettings settings,
+      KafkaHealth health,
+      String principal,
+      Supplier<Set<RegionId>> regions,
+      Consumer<String> recreated) {
+    TopicMonitor watch =
+        new TopicMonitor(
+            settings, health, () -> AccessRules.topicsOf(principal, regions.get()), recreated);
+    watch.repeating.repeat(Duration.ZERO, INTERVAL, watch::look);
+    watch.pathChecks.repeat(PATH_INTERVAL, PATH_INTERVAL, () -> watch.checkPath(settings));
+    return watch;
+  }
+
+  /** Checks only rarely while the condition is true. */
+  public void restWhen(BooleanSupplier condition) {
+    isResting = condition;
+  }
+
+  private void checkPath(KafkaSettings settings) {
+    if (health.isUnreachable()
+        || (!isResting.getAsBoolean() && ++skippedPaths >= GOOD_PATH_INTERVALS)) {
+      skippedPaths = 0;
+      try {
+        health.pathHas(KafkaPath.fault(settings));
+      } catch (KafkaException | IllegalArgumentException e) {
+        LOGGER.atDebug().setCause(e).log("the path to Kafka cannot be checked");
+      }
+    }
+  }
+
+  private void look() throws InterruptedException {
+    if (isResting.getAsBoolean() && health.problem().isEmpty() && ++skipped < RESTING_INTERVALS) {
+      return;
+    }
+    skipped = 0;
+    topics = wanted.get();
+    ids.keySet().retainAll(topics.keySet());
+    underreplicated.keySet().retainAll(topics.keySet());
+    Admin client;
+    try {
+      client = admin.get();
+    } catch (KafkaException e) {
+      health.unreachable();
+      return;
+    }
+    var answers =
+        client
+            .describeTopics(
+                topics.keySet(), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+            .topicNameValues();
+    for (var answer : answers.entrySet()) {
+      String topic = answer.getKey();
+      String part = "topic " + topic;
+      try {
+        var found = AdminAnswers.value(answer.getValue());
+        health.reachable();
+        problem(topic, found.partitions().size(), found.authorizedOperations())
+            .ifPresentOrElse(problem -> health.report(part, problem), () -> health.resolved(part));
+        identified(topic, found.topicId());
+        underreplicated.put(
+            topic,
+            found.partitions().stream()
+                .filter(partition -> partition.isr().size() < partition.replicas().size())
+                .count());
+      } catch (TimeoutException e) {
+        health.unreachable();
+      } catch (UnknownTopicOrPartitionException e) {
+        health.report(part, "is missing: sealift init kafka creates it");
+      } catch (KafkaException e) {
+        health.report(part, e.toString());
+      }
+    }
+  }
+
+  /** Number of partitions with too few replicas in sync, according to Kafka's last answer. */
+  public long underreplicated() {
+    return underreplicated.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private Optional<String> problem(String topic, int partitions, Set<AclOperation> rights) {
+    Set<AclOperation> missing = new TreeSet<>(topics.getOrDefault(topic, Set.of()));
+    missing.removeAll(rights);
+    return missing.isEmpty()
+        ? TopicDescription.partitionProblem(topic, partitions)
+        : Optional.of("no access rule allows this role to %s it".formatted(missing));
+  }
+
+  private void identified(String topic, Uuid id) {
+    Uuid before = ids.put(topic, id);
+    if (before != null && !before.equals(id)) {
+      LOGGER.atWarn().addKeyValue("topic", topic).log("topic was deleted and created again");
+      recreated.accept(topic);
+    }
+  }
+
+  @Override
+  public void close() {
+    repeating.close();
+    pathChecks.close();
+    admin.close(Duration.ofSeconds(1));
+  }
+}

@@ -1,0 +1,172 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.Retries;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the topics of a cluster, and checks the existing ones. Can run any number of times, also
+ * in several processes at once.
+ */
+public final class TopicProvisioner {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TopicProvisioner.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int GROUP_TIMEOUT_MILLIS = 10_000;
+
+  private final Map<String, Object> clientProperties;
+
+  /**
+   * Creates a provisioner, which opens a new connection for each call.
+   *
+   * @param clientProperties properties of an admin client, from {@link KafkaSettings#admin}
+   */
+  public TopicProvisioner(Map<String, Object> clientProperties) {
+    this.clientProperties = Map.copyOf(clientProperties);
+  }
+
+  /**
+   * Creates missing topics, and returns when all topics exist.
+   *
+   * @return the names of the created topics
+   * @throws TopicMismatchException if an existing topic is not as required
+   * @throws KafkaException if Kafka is too old, refuses or does not answer
+   */
+  public List<String> provision(Collection<RegionId> regions, short replicationFactor)
+      throws InterruptedException {
+    List<TopicDescription> topics = TopicDescription.all(regions, replicationFactor);
+    try (Admin admin = Admin.create(clientProperties)) {
+      KafkaVersion.require(admin);
+      List<TopicDescription> missing = missing(admin, topics);
+      Set<String> created = create(admin, missing, replicationFactor);
+      verify(admin, topics);
+      setStartOffsets(
+          admin,
+          regions.stream().filter(region -> created.contains(Topics.copyTasks(region))).toList());
+      ShareGroupLimits.log(admin, regions.size());
+      return missing.stream().map(TopicDescription::name).toList();
+    }
+  }
+
+  /** Creates those of the topics that are missing, and returns when a broker knows them. */
+  static void createMissing(Admin admin, List<TopicDescription> topics, short replicationFactor)
+      throws InterruptedException {
+    List<TopicDescription> missing = missing(admin, topics);
+    create(admin, missing, replicationFactor);
+    verify(admin, missing);
+  }
+
+  private static List<TopicDescription> missing(Admin admin, List<TopicDescription> topics)
+      throws InterruptedException {
+    Set<String> present = AdminAnswers.value(admin.listTopics().names());
+    return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
+  }
+
+  /** Returns the topics that this process has created. */
+  private static Set<String> create(
+      Admin admin, List<TopicDescription> missing, short replicationFactor)
+      throws InterruptedException {
+    Set<String> created = new HashSet<>();
+    var results =
+        admin
+            .createTopics(
+                missing.stream().map(topic -> topic.toNewTopic(replicationFactor)).toList())
+            .values();
+    for (var result : results.entrySet()) {
+      try {
+        AdminAnswers.value(result.getValue());
+        created.add(result.getKey());
+        LOGGER.atInfo().addKeyValue("topic", result.getKey()).log("topic created");
+      } catch (TopicExistsException e) {
+        LOGGER
+            .atDebug()
+            .addKeyValue("topic", result.getKey())
+            .log("topic was created by another process");
+      }
+    }
+    return created;
+  }
+
+  /**
+   * Creates the regions' share groups. Otherwise a region's first agent would get work only after
+   * its second heartbeat. Only the creator of the task topic may call this method: a second call
+   * would hand out all tasks again.
+   */
+  private static void setStartOffsets(Admin admin, List<RegionId> regions)
+      throws InterruptedException {
+    var options = new AlterShareGroupOffsetsOptions().timeoutMs(GROUP_TIMEOUT_MILLIS);
+    Map<RegionId, KafkaFuture<Void>> answers = new HashMap<>();
+    for (RegionId region : regions) {
+      var start = Map.of(new TopicPartition(Topics.copyTasks(region), 0), 0L);
+      answers.put(
+          region, admin.alterShareGroupOffsets(Topics.agentGroup(region), start, options).all());
+    }
+    for (var answer : answers.entrySet()) {
+      try {
+        AdminAnswers.value(answer.getValue());
+      } catch (KafkaException e) {
+        // For example, agents have joined already. They lose only some seconds.
+        LOGGER
+            .atInfo()
+            .addKeyValue("region", answer.getKey())
+            .addKeyValue("reason", e.getMessage())
+            .log("share group not prepared; the broker does this for the first agent");
+      }
+    }
+  }
+
+  private static void verify(Admin admin, List<TopicDescription> topics)
+      throws InterruptedException {
+    List<String> names = topics.stream().map(TopicDescription::name).toList();
+    List<ConfigResource> resources =
+        names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name)).toList();
+    var descriptions = settled(() -> admin.describeTopics(names).allTopicNames());
+    Map<ConfigResource, Config> configs = settled(() -> admin.describeConfigs(resources).all());
+    List<String> problems = new ArrayList<>();
+    for (TopicDescription topic : topics) {
+      Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+      var description = descriptions.get(topic.name());
+      if (config != null && description != null) {
+        problems.addAll(
+            topic.problems(description.partitions().size(), AdminAnswers.settings(config)));
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new TopicMismatchException(problems);
+    }
+  }
+
+  // A broker may not know a topic yet that another broker has just created.
+  private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
+    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+    while (true) {
+      try {
+        return AdminAnswers.value(request.get());
+      } catch (RetriableException e) {
+        if (retries.isOver()) {
+          throw e;
+        }
+      }
+      retries.pause();
+    }
+  }
+}

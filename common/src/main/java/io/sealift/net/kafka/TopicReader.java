@@ -1,0 +1,377 @@
+package io.sealift.net.kafka;
+
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Reads all partitions of its topics, without a consumer group. It reads committed records from the
+ * beginning or from a given time, and then continues with new records.
+ *
+ * <p>If Kafka fails, the reader reports the problem and tries again until it succeeds. A new client
+ * continues at the old position, or at the start if that position no longer exists. If the handler
+ * fails, the reader stops, and {@link #failure} returns the reason.
+ *
+ * <p>The consumer and the positions belong to the reader's thread. Other threads only wait for the
+ * reader, and read the failure.
+ */
+public final class TopicReader implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TopicReader.class);
+  private static final Duration POLL = Duration.ofMillis(100);
+  // New records and closing end a poll at once. Short polls would only use the processor.
+  private static final Duration IDLE_POLL = Duration.ofSeconds(2);
+  private static final int RECORDS_PER_POLL = 5_000;
+  private static final int CHOSEN_BY_SYSTEM = -1;
+  private static final int LOGGED_FAILURES = 5;
+
+  private final Map<String, Object> consumerProperties;
+  private final Supplier<List<String>> topics;
+  private final Optional<Instant> since;
+  private final Optional<Absence> absence;
+  private final KafkaHealth health;
+  private final String part;
+  private final RecordHandler handler;
+  private final Thread thread;
+  private final FetchMonitor fetches = new FetchMonitor();
+  private final CountDownLatch closing = new CountDownLatch(1);
+  private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+  private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
+  private final Map<TopicPartition, Long> positions = new HashMap<>();
+  private volatile @Nullable RuntimeException failure;
+  private volatile @Nullable LoneConsumer reading;
+  private volatile long progressedAtNanos = System.nanoTime();
+
+  private TopicReader(
+      KafkaSettings settings,
+      Supplier<List<String>> topics,
+      Optional<Instant> since,
+      Optional<Absence> absence,
+      KafkaHealth health,
+      RecordHandler handler) {
+    this.consumerProperties = settings.consumer();
+    // The reader sets its start position itself. In any other case, a missing position means lost
+    // records, which must be detected.
+    consumerProperties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    // The client sends the next fetch only when it has returned all records of the last one. With a
+    // large socket buffer, the answer then arrives while the handler works.
+    consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
+    consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
+    this.health = health;
+    this.topics = topics;
+    this.part = "reading " + names();
+    this.since = since;
+    this.absence = absence;
+    this.handler = handler;
+    this.thread = new Thread(this::run, "reader " + names());
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler((ignored, defect) -> stop(defect));
+  }
+
+  public static TopicReader fromBeginning(
+      KafkaSettings settings,
+      Collection<String> topics,
+      KafkaHealth health,
+      RecordHandler handler) {
+    return following(Optional.empty(), settings, () -> List.copyOf(topics), health, handler);
+  }
+
+  /**
+   * Starts to read a changing list of topics. A change is noticed within two seconds.
+   *
+   * @param since the time of the first record; empty for the beginning
+   */
+  public static TopicReader following(
+      Optional<Instant> since,
+      KafkaSettings settings,
+      Supplier<List<String>> topics,
+      KafkaHealth health,
+      RecordHandler handler) {
+    return started(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
+  }
+
+  /** Starts to read the journal. After a long absence, the reader reads all of it again. */
+  public static TopicReader ofJournal(
+      KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
+    Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
+    Optional<Absence> absence = Optional.of(new Absence(clock, System::nanoTime));
+    return started(new TopicReader(settings, journal, Optional.empty(), absence, health, handler));
+  }
+
+  private static TopicReader started(TopicReader reader) {
+    reader.thread.start();
+    return reader;
+  }
+
+  /**
+   * Waits until all records that were in the topics when the reader started have been handled.
+   *
+   * @throws TimeoutException if the reader handles no record in one period of {@code timeout}
+   * @throws IllegalStateException if the reader stops earlier
+   */
+  public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
+    while (true) {
+      long before = progressedAtNanos;
+      try {
+        caughtUp.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return;
+      } catch (ExecutionException e) {
+        throw stopped();
+      } catch (TimeoutException e) {
+        if (progressedAtNanos == before) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private IllegalStateException stopped() {
+    return new IllegalStateException(
+        "cannot wait for %s: the reader has stopped".formatted(names()), failure);
+  }
+
+  /**
+   * Must be called when a topic was deleted and created again. The reader then continues at the
+   * topic's start, even if the new topic has records at the old position. Topics of other readers
+   * are ignored.
+   */
+  public void recreated(String topic) {
+    if (topics.get().contains(topic)) {
+      recreated.add(topic);
+      Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
+    }
+  }
+
+  /** The exception from the handler that stopped the reader, if any. */
+  public Optional<RuntimeException> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  /**
+   * Stops the reader, and returns when the current record is handled. Must not be called by the
+   * handler.
+   */
+  @Override
+  public void close() {
+    closing.countDown();
+    Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean isClosing() {
+    return closing.getCount() == 0;
+  }
+
+  private void run() {
+    try {
+      readUntilStopped();
+    } finally {
+      caughtUp.completeExceptionally(stopped());
+    }
+  }
+
+  private void readUntilStopped() {
+    int failures = 0;
+    while (!isClosing() && failure == null) {
+      Map<TopicPartition, Long> before = Map.copyOf(positions);
+      boolean unused = startsAgain(ConsumerRecords.empty());
+      try (LoneConsumer consumer = new LoneConsumer(consumerProperties)) {
+        reading = consumer;
+        read(consumer);
+      } catch (WakeupException e) {
+        LOGGER.atDebug().addKeyValue("topics", names()).log("reader woken to stop or restart");
+      } catch (OffsetOutOfRangeException e) {
+        e.offsetOutOfRangePartitions().keySet().forEach(partition -> lost(partition.topic()));
+      } catch (KafkaException e) {
+        health.report(part, e.toString());
+        failures = before.equals(positions) ? failures + 1 : 1;
+        Backoff backoff =
+            e instanceof AuthorizationException ? Backoff.REFUSAL : Backoff.CONNECTION;
+        long backoffMillis = backoff.after(failures).toMillis();
+        LOGGER
+            .atLevel(failures <= LOGGED_FAILURES ? Level.WARN : Level.DEBUG)
+            .addKeyValue("topics", names())
+            .addKeyValue("reason", e.toString())
+            .addKeyValue("retryMillis", backoffMillis)
+            .log("cannot read topics, trying again");
+        pause(backoffMillis);
+      }
+    }
+  }
+
+  private void read(KafkaConsumer<String, byte[]> consumer) {
+    List<String> names = topics.get();
+    assign(consumer, names);
+    // Ask before the first fetch: a broker answers in order, and a fetch without new records takes
+    // seconds.
+    Map<TopicPartition, Long> ends =
+        caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
+    handler.readingFrom(ends);
+    while (!isClosing() && failure == null && names.equals(topics.get())) {
+      if (!caughtUp.isDone() && hasReached(ends)) {
+        handler.caughtUp();
+        caughtUp.complete(null);
+      }
+      @Nullable String anew = recreated.poll();
+      if (anew != null) {
+        lost(anew);
+        return;
+      }
+      if (absence.isPresent()
+          && absence
+              .get()
+              .reachedEnd(() -> consumer.endOffsets(positions.keySet()), this::hasReached)) {
+        handler.reachedEnd();
+      }
+      ConsumerRecords<String, byte[]> records =
+          fetches.poll(consumer, caughtUp.isDone() ? IDLE_POLL : POLL);
+      if (startsAgain(records)) {
+        return;
+      }
+
+      for (ConsumerRecord<String, byte[]> record : records) {
+        if (isClosing() || !handled(record)) {
+          return;
+        }
+      }
+      // Positions also pass records that are never delivered: transaction markers and aborted
+      // records.
+      positions.replaceAll((partition, position) -> consumer.position(partition));
+      positions.forEach(handler::handledBefore);
+      if (!records.isEmpty()) {
+        progressedAtNanos = System.nanoTime();
+        health.resolved(part);
+      }
+    }
+  }
+
+  private boolean startsAgain(ConsumerRecords<String, byte[]> fetched) {
+    if (absence.isEmpty() || !absence.get().wasTooLong(fetched)) {
+      return false;
+    }
+    LOGGER
+        .atWarn()
+        .addKeyValue("topics", names())
+        .log("away for too long, reading the topic again");
+    // Compaction never moves a topic's start. If offset 0 is gone, records were lost.
+    positions.replaceAll((partition, position) -> 0L);
+    handler.readingAgain();
+    return true;
+  }
+
+  private void lost(String topic) {
+    LOGGER.atWarn().addKeyValue("topic", topic).log("records were lost, reading the topic again");
+    positions.keySet().removeIf(partition -> partition.topic().equals(topic));
+    try {
+      handler.recordsLost(topic);
+    } catch (IllegalStateException e) {
+      stop(e);
+    }
+  }
+
+  private String names() {
+    return String.join(", ", topics.get());
+  }
+
+  private void assign(KafkaConsumer<String, byte[]> consumer, List<String> names) {
+    List<List<PartitionInfo>> found = names.stream().map(consumer::partitionsFor).toList();
+    if (found.isEmpty() || found.stream().anyMatch(topic -> topic == null || topic.isEmpty())) {
+      throw new KafkaException("not all topics exist");
+    }
+    List<TopicPartition> partitions =
+        found.stream()
+            .flatMap(List::stream)
+            .map(info -> new TopicPartition(info.topic(), info.partition()))
+            .toList();
+    consumer.assign(partitions);
+    positions.keySet().retainAll(partitions);
+    List<TopicPartition> unread =
+        partitions.stream().filter(p -> !positions.containsKey(p)).toList();
+    positions.putAll(FirstOffsets.of(consumer, unread, since));
+    positions.forEach(consumer::seek);
+  }
+
+  // Any exception from a handler is a defect. Continuing would skip a record, so the reader stops
+  // and reports it.
+  @SuppressWarnings("checkstyle:IllegalCatch")
+  private boolean handled(ConsumerRecord<String, byte[]> record) {
+    try {
+      handler.handle(record);
+      positions.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
+      return true;
+    } catch (RuntimeException e) {
+      if (DataFormat.refusalIn(e).isPresent()) {
+        // That is no defect. The reader's owner reports it in one line.
+        failure = e;
+        handler.failed(e);
+        return false;
+      }
+      LOGGER
+          .atError()
+          .addKeyValue("topic", record.topic())
+          .addKeyValue("partition", record.partition())
+          .addKeyValue("offset", record.offset())
+          .log("handler failed on a record");
+      stop(e);
+      return false;
+    }
+  }
+
+  private void stop(Throwable defect) {
+    LOGGER.atError().addKeyValue("topics", names()).setCause(defect).log("reader stopped");
+    RuntimeException told =
+        defect instanceof RuntimeException runtime
+            ? runtime
+            : new IllegalStateException("reader stopped", defect);
+    failure = told;
+    health.reportLasting(part, "stopped by a defect, restart this process: " + told);
+    handler.failed(told);
+  }
+
+  private boolean hasReached(Map<TopicPartition, Long> ends) {
+    return ends.entrySet().stream()
+        .allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
+  }
+
+  private void pause(long millis) {
+    try {
+      if (closing.await(millis, TimeUnit.MILLISECONDS)) {
+        LOGGER.atDebug().addKeyValue("topics", names()).log("reader closes");
+      }
+    } catch (InterruptedException e) {
+      closing.countDown();
+    }
+  }
+}

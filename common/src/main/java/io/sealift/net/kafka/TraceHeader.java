@@ -1,0 +1,29 @@
+package io.sealift.net.kafka;
+
+import io.sealift.model.TraceParent;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+
+/** The record header {@code traceparent}, with the same value as the HTTP header. */
+public final class TraceHeader {
+  private TraceHeader() {}
+
+  public static void put(Headers headers, TraceParent trace) {
+    headers.add(TraceParent.HEADER, trace.header().getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Returns the header as text, without checking it. Empty if there is no such header, or more than
+   * one.
+   */
+  public static String text(Headers headers) {
+    Iterator<Header> each = headers.headers(TraceParent.HEADER).iterator();
+    if (!each.hasNext()) {
+      return "";
+    }
+    byte[] value = each.next().value();
+    return value == null || each.hasNext() ? "" : new String(value, StandardCharsets.ISO_8859_1);
+  }
+}

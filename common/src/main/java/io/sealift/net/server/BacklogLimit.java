@@ -1,0 +1,53 @@
+package io.sealift.net.server;
+
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpStatusClass;
+import io.netty.util.ReferenceCountUtil;
+
+/**
+ * Cuts an anonymous connection that asks faster than it reads, because Vert.x keeps all requests
+ * and responses in memory. One instance sees the bytes, since TLS also has requests. Another one
+ * sees the messages of HTTP. Confined to its connection's event loop.
+ */
+final class BacklogLimit extends ChannelDuplexHandler {
+  private static final int MAX_WAITING_REQUESTS = 64;
+
+  private int waiting;
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof HttpRequest) {
+      waiting++;
+    }
+    boolean isUnread = !(message instanceof HttpContent) && !context.channel().isWritable();
+    if (cutIf(isUnread || waiting > MAX_WAITING_REQUESTS, context)) {
+      ReferenceCountUtil.release(message);
+    } else {
+      context.fireChannelRead(message);
+    }
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    if (message instanceof HttpResponse response
+        && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
+      waiting--;
+    }
+    var unused = context.write(message, promise);
+    cutIf(waiting > 0 && !context.channel().isWritable(), context);
+  }
+
+  private static boolean cutIf(boolean isBehind, ChannelHandlerContext context) {
+    ConnectionGuard.Place place = ConnectionGuard.placeOf(context.channel());
+    if (isBehind && place.isAnonymous()) {
+      place.cut();
+    }
+    // The event loop closes it later, and would parse up to 1 MiB of requests until then.
+    return place.isCut();
+  }
+}

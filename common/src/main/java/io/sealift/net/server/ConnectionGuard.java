@@ -1,0 +1,319 @@
+package io.sealift.net.server;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import com.github.benmanes.caffeine.cache.Ticker;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.util.AttributeKey;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the number of a process's connections, and the time that a client may take to send a
+ * request. Safe for use by many threads.
+ *
+ * <p>A connection is anonymous until one of its requests has valid credentials. From then on, its
+ * address is known. Each port has few places for anonymous connections, and known addresses have
+ * further ones. So a flood needs little memory, and does not keep known addresses out.
+ *
+ * <p>If there are too many connections, the client with the most loses one: its oldest that waits
+ * for a request, or otherwise its oldest. Clients behind one address count as one client.
+ *
+ * <p>An idle timeout alone is not enough, because a client can send a byte now and then. So each
+ * head and each body has its own deadline.
+ */
+public final class ConnectionGuard {
+  /** For each port. Each of them can occupy about 256 KiB with a request or a response. */
+  static final int MAX_ANONYMOUS = 200;
+
+  /** The further places of a known address. An agent opens up to 32 connections at once. */
+  static final int KNOWN_PLACES = 64;
+
+  /** Above this, a flood is refused at once. Otherwise honest clients would wait behind it. */
+  static final int MAX_CLOSING = 16;
+
+  /** New connections in a second, for each port: of one known address, and of all others. */
+  static final int KNOWN_STARTS = 200;
+
+  static final int STRANGER_STARTS = 100;
+
+  /** One stranger's part of these. It suffices for an agent that connects for the first time. */
+  private static final int ONE_STRANGERS_STARTS = 64;
+
+  private static final int MAX_KNOWN = 10_000;
+
+  // A client with one IPv6 address usually controls all addresses that start with these bytes.
+  private static final int IPV6_NETWORK_BYTES = 8;
+
+  /** How many idle times a server may take for an answer. A hung request ends after them. */
+  private static final int WORK_IDLE_TIMES = 4;
+
+  private static final Duration LINGER = Duration.ofSeconds(1);
+  private static final AttributeKey<Place> PLACE = AttributeKey.valueOf(Place.class.getName());
+
+  /**
+   * The limits of a process.
+   *
+   * @param head how long a new connection may take to send its first request head
+   * @param idle how long a connection may be silent, and how long a body may take
+   */
+  public record Limits(int connections, Duration head, Duration idle) {}
+
+  private final Limits limits;
+  private final LoadingCache<Channel, HandshakeBudget> budgets;
+
+  // Oldest first.
+  private final Set<Place> places = new LinkedHashSet<>();
+  private final Set<Place> closing = new HashSet<>();
+  private final Cache<String, Boolean> known =
+      Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
+
+  ConnectionGuard(Limits limits, Ticker time) {
+    this.limits = limits;
+    this.budgets =
+        Caffeine.newBuilder()
+            .ticker(time)
+            .expireAfterWrite(Duration.ofSeconds(1))
+            .executor(Runnable::run)
+            .build(
+                port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
+  }
+
+  /** Returns the place of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
+  public static Place placeOf(HttpServerRequest request) {
+    return placeOf(((ConnectionBase) request.connection()).channel());
+  }
+
+  static Place placeOf(Channel channel) {
+    return channel.attr(PLACE).get();
+  }
+
+  /** Limits the requests that wait on a connection. A server calls it for each new connection. */
+  public static void watch(HttpConnection connection) {
+    // It is normal that a client goes away. Without this handler, the library logs each one.
+    connection.exceptionHandler(gone -> {});
+    ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
+    // Vert.x is the last handler.
+    String last = pipeline.lastContext().name();
+    pipeline.addBefore(last, null, new BacklogLimit());
+    pipeline.addBefore(last, null, new IdleWhileWorking());
+  }
+
+  /** Keeps a connection open that is silent only because the server has not answered yet. */
+  private static final class IdleWhileWorking extends ChannelInboundHandlerAdapter {
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (!(event instanceof IdleStateEvent && placeOf(context.channel()).excusesSilence())) {
+        context.fireUserEventTriggered(event);
+      }
+    }
+  }
+
+  /**
+   * Adds a connection that has no event loop yet. If there are too many, closes another one, or
+   * returns false.
+   */
+  synchronized boolean admit(Channel channel) {
+    Place place = new Place(channel);
+    if (!spendStart(place)) {
+      return false;
+    }
+    places.add(place);
+    List<Place> anonymous =
+        places.stream()
+            .filter(other -> other.isAnonymous && other.channel.parent() == channel.parent())
+            .toList();
+    boolean isCrowded =
+        demands(anonymous).values().stream().mapToInt(own -> Math.max(0, own)).sum()
+            > MAX_ANONYMOUS;
+    if ((isCrowded || places.size() > limits.connections())
+        && !makeRoom(place, isCrowded ? anonymous : places)) {
+      places.remove(place);
+      return false;
+    }
+    channel.attr(PLACE).set(place);
+    channel.pipeline().addFirst(place.new Start());
+    return true;
+  }
+
+  private synchronized boolean spendStart(Place place) {
+    Channel channel = place.channel;
+    // A reverse proxy on this machine may open a connection for each request.
+    return addressOf(channel.remoteAddress()).equals(addressOf(channel.localAddress()))
+        || budgets
+            .get(channel.parent())
+            .admits(place.client, known.asMap().containsKey(place.client));
+  }
+
+  private static InetAddress addressOf(SocketAddress socket) {
+    return ((InetSocketAddress) socket).getAddress();
+  }
+
+  /** Counts each client's connections, less the further places of a known address. */
+  private Map<String, Integer> demands(Collection<Place> rivals) {
+    Map<String, Integer> counts = new HashMap<>();
+    rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
+    counts.replaceAll(
+        (client, count) -> known.asMap().containsKey(client) ? count - KNOWN_PLACES : count);
+    return counts;
+  }
+
+  private boolean makeRoom(Place newcomer, Collection<Place> rivals) {
+    Map<String, Integer> demands = demands(rivals);
+    Comparator<Place> byDemand = Comparator.comparing(place -> demands.get(place.client));
+    // Of equal ones, this returns the first.
+    Place loser = Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
+    if (loser == newcomer
+        || (closing.size() >= MAX_CLOSING && byDemand.compare(newcomer, loser) == 0)) {
+      return false;
+    }
+    places.remove(loser);
+    closing.add(loser);
+    loser.cut();
+    return true;
+  }
+
+  private synchronized void closed(Place place) {
+    places.remove(place);
+    closing.remove(place);
+    place.stopDeadline();
+  }
+
+  /** One connection. Its server reports the steps of each request. */
+  public final class Place {
+    private final Channel channel;
+    private final String client;
+    private volatile boolean isAnonymous = true;
+    private volatile boolean isWaiting = true;
+    private volatile boolean isCut;
+    private int requests;
+    private int idleTimesLeft;
+    private @Nullable Future<?> deadline;
+
+    private Place(Channel channel) {
+      this.channel = channel;
+      byte[] address = addressOf(channel.remoteAddress()).getAddress();
+      this.client =
+          HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
+    }
+
+    /** Runs when the connection has its event loop. */
+    private final class Start extends ChannelInitializer<Channel> {
+      @Override
+      protected void initChannel(Channel same) {
+        await(limits.head());
+        channel.pipeline().addFirst(new BacklogLimit());
+        var unused = channel.closeFuture().addListener(done -> closed(Place.this));
+      }
+    }
+
+    boolean isCut() {
+      return isCut;
+    }
+
+    boolean isAnonymous() {
+      return isAnonymous;
+    }
+
+    /**
+     * Returns whether the server may work on a new request. Use it where a refusal costs as much as
+     * a handshake: each further request without credentials counts as a new connection.
+     */
+    public boolean admitsRequest() {
+      return !isAnonymous || requests++ == 0 || spendStart(this);
+    }
+
+    /** A request had valid credentials. */
+    public void authenticated() {
+      isAnonymous = false;
+      known.put(client, true);
+    }
+
+    /** Starts the deadline for the body, after the head has arrived. */
+    public void awaitBody() {
+      await(limits.idle());
+    }
+
+    /** Ends the deadline, because the whole request has arrived. */
+    public void arrived() {
+      isWaiting = false;
+      stopDeadline();
+    }
+
+    /**
+     * The server works on a whole request, so the silence is not the client's fault. A client that
+     * lost its connection now could not know whether its request was carried out.
+     */
+    public void working() {
+      idleTimesLeft = WORK_IDLE_TIMES;
+    }
+
+    /** The response begins. From now on, silence means that the client does not read. */
+    public void answering() {
+      idleTimesLeft = 0;
+    }
+
+    private boolean excusesSilence() {
+      return --idleTimesLeft > 0;
+    }
+
+    /** Starts the deadline for the next request. */
+    public void answered() {
+      isWaiting = true;
+      await(limits.idle().plus(limits.head()));
+    }
+
+    /** Closes soon, because the response was sent before the whole request arrived. */
+    public void closeSoon() {
+      await(LINGER);
+    }
+
+    /** Closes at once. Vert.x would first wait until the client has read all that was written. */
+    public void cut() {
+      if (!isCut) {
+        isCut = true;
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+      }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // The listener of the close does the rest.
+    private synchronized void await(Duration limit) {
+      stopDeadline();
+      if (channel.isOpen()) {
+        // On a slow link, a client with credentials may still be reading its last response.
+        Runnable end = isAnonymous ? this::cut : channel::close;
+        deadline = channel.eventLoop().schedule(end, limit.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    private synchronized void stopDeadline() {
+      if (deadline != null) {
+        deadline.cancel(false);
+      }
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.sealift.net.server;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Gives a limited number of places to clients, so that a few clients cannot keep the others out. A
+ * client gets no more places when it has half as many as are still free. So one client gets at most
+ * a third of them, and there is always room for another one. Safe for use by many threads.
+ *
+ * @param <C> identifies a client
+ */
+public final class FairPlaces<C> {
+  private final int most;
+  private final Map<C, Integer> taken = new HashMap<>();
+  private int size;
+
+  public FairPlaces(int most) {
+    this.most = most;
+  }
+
+  /** Takes a place for the client. Returns false if the client gets no more places. */
+  public synchronized boolean take(C client) {
+    if (2 * taken.getOrDefault(client, 0) >= most - size) {
+      return false;
+    }
+    add(client);
+    return true;
+  }
+
+  /** Takes a place in any case, even if none is free. */
+  public synchronized void add(C client) {
+    taken.merge(client, 1, Integer::sum);
+    size++;
+  }
+
+  /** Returns the number of free places. It can be negative after {@link #add}. */
+  public synchronized int available() {
+    return most - size;
+  }
+
+  public synchronized void free(C client) {
+    taken.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
+    size--;
+  }
+}

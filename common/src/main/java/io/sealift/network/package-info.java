@@ -1,8 +1,0 @@
-/**
- * Decides how a connection is opened: to which address, and through which proxy. What is said on
- * the connection, and whom TLS trusts, does not belong here.
- */
-@NullMarked
-package io.sealift.network;
-
-import org.jspecify.annotations.NullMarked;

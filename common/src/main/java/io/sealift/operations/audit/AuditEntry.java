@@ -1,0 +1,131 @@
+package io.sealift.operations.audit;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The content of a record: who, what, which key, and the outcome. Texts can come from the client.
+ * None of them is a secret.
+ *
+ * @param keys the keys that were used or named, each once
+ * @param code the reason, if the outcome is not {@code ACCEPTED}
+ * @param count in a summary: the number of actions
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record AuditEntry(
+    Who who,
+    What what,
+    List<UsedKey> keys,
+    Outcome outcome,
+    Optional<String> code,
+    Optional<Long> count) {
+  public AuditEntry {
+    keys = List.copyOf(keys);
+  }
+
+  /** Returns the same entry with at most {@code ids} resources, regions and keys each. */
+  AuditEntry withAtMost(int ids) {
+    List<UsedKey> fewer = first(ids, keys);
+    return new AuditEntry(
+        who, what.withAtMost(ids, keys.size() - fewer.size()), fewer, outcome, code, count);
+  }
+
+  private static <T> List<T> first(int most, List<T> all) {
+    return all.subList(0, Math.min(most, all.size()));
+  }
+
+  /**
+   * The client.
+   *
+   * @param account proved by the signature; absent if nothing was proved
+   * @param accessKeyId the key that signed the request; not proved if there is no account
+   * @param address where the request came from
+   */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public record Who(
+      Optional<String> account,
+      Optional<String> role,
+      Optional<String> accessKeyId,
+      Optional<String> address) {
+    private static final int KEY_ID_CHARACTERS = 23;
+    private static final int SHOWN_CHARACTERS = 8;
+
+    /**
+     * Shortens a text that is longer than an id. It may be the secret, because users confuse the
+     * two.
+     */
+    public static String claim(String accessKeyId) {
+      return accessKeyId.length() <= KEY_ID_CHARACTERS
+          ? accessKeyId
+          : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
+    }
+
+    /** For an entry that names only its account. */
+    public static Who of(Optional<String> account) {
+      return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
+
+  /**
+   * The action.
+   *
+   * @param action names an endpoint, an action of an interface, or a call of the key service
+   * @param purpose why an agent needs the key
+   * @param requestId the id that the response contains
+   * @param traceId the trace that the action belongs to
+   * @param resources ids of resources that the request or its response names
+   * @param omitted the number of further ids that do not fit into the record
+   */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  @RecordBuilder
+  public record What(
+      String action,
+      Optional<String> purpose,
+      Optional<String> requestId,
+      Optional<String> traceId,
+      Optional<String> jobId,
+      Optional<String> taskId,
+      List<String> resources,
+      List<String> regions,
+      Optional<Integer> omitted)
+      implements AuditEntryWhatBuilder.With {
+    public What {
+      resources = List.copyOf(resources);
+      regions = List.copyOf(regions);
+    }
+
+    /** For an action without an account or resources. */
+    static What of(String action) {
+      return AuditEntryWhatBuilder.builder()
+          .action(action)
+          .resources(List.of())
+          .regions(List.of())
+          .build();
+    }
+
+    private What withAtMost(int ids, int omittedKeys) {
+      List<String> someResources = first(ids, resources);
+      List<String> someRegions = first(ids, regions);
+      int left = resources.size() + regions.size() - someResources.size() - someRegions.size();
+      return withResources(someResources)
+          .withRegions(someRegions)
+          .withOmitted(Optional.of(omitted.orElse(0) + omittedKeys + left));
+    }
+  }
+
+  /** A key of a region's key service. */
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  public record UsedKey(String keyId, Optional<String> region) {}
+
+  /** The result of the action. */
+  public enum Outcome {
+    /** Done or started. */
+    ACCEPTED,
+    /** The client has no right to it, or did not authenticate. */
+    DENIED,
+    /** Not done for another reason. */
+    FAILED
+  }
+}

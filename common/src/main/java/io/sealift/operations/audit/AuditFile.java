@@ -1,0 +1,146 @@
+package io.sealift.operations.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.sealift.model.WriteRefusal;
+import io.sealift.runtime.file.AtomicFile;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file that only grows, and that only its owner may read. When the file is full, it is renamed
+ * and a new one starts. Each record is passed to the operating system before {@link #append}
+ * returns. So a record survives the end of the process, but not a power cut. Safe for use by many
+ * threads of one process.
+ */
+final class AuditFile implements AuditDestination {
+  private static final Logger LOGGER = LoggerFactory.getLogger(AuditFile.class);
+  private static final char LINE_FEED = '\n';
+
+  private final Path file;
+  private final long sizeBytes;
+  private final int kept;
+  // Not a channel: the interrupt of a thread that stops would close it and lose the record.
+  private @Nullable FileOutputStream output;
+
+  private AuditFile(Path file, long sizeBytes, int kept) throws IOException {
+    this.file = file;
+    this.sizeBytes = sizeBytes;
+    this.kept = kept;
+    try {
+      open(file).close();
+    } catch (IOException e) {
+      if (WriteRefusal.ofDisk(e).isEmpty()) {
+        throw e;
+      }
+      LOGGER
+          .atWarn()
+          .addKeyValue("reason", e.getMessage())
+          .log("audit records go into this log until their file can be written");
+    }
+  }
+
+  /**
+   * Opens the file, and creates it if it does not exist.
+   *
+   * @throws IOException if the file cannot be written, unless its disk is only read-only or full
+   */
+  static AuditFile open(Path file, long sizeBytes, int kept) throws IOException {
+    return new AuditFile(file.toAbsolutePath(), sizeBytes, kept);
+  }
+
+  @Override
+  public synchronized void append(String line) throws IOException {
+    long length = file.toFile().length();
+    if (length == 0) {
+      close(); // Another program may have moved the file away.
+    } else if (length >= sizeBytes) {
+      close();
+      rename();
+    }
+    FileOutputStream to = output;
+    String start = "";
+    if (to == null) {
+      start = endsInLine(file) ? "\n" : "";
+      to = open(file);
+      output = to;
+    }
+    try {
+      to.write((start + line + LINE_FEED).getBytes(UTF_8));
+    } catch (IOException e) {
+      // The next record opens the file again, and ends an incomplete line.
+      close();
+      throw e;
+    }
+  }
+
+  private static FileOutputStream open(Path file) throws IOException {
+    Files.createDirectories(file.resolveSibling(""));
+    FileChannel.open(
+            file,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+            PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE))
+        .close();
+    return new FileOutputStream(file.toFile(), true);
+  }
+
+  /** Whether the last line is incomplete: its writer was killed, or the disk was full. */
+  private static boolean endsInLine(Path file) throws IOException {
+    long length = file.toFile().length();
+    if (length == 0) {
+      return false;
+    }
+    try (RandomAccessFile existing = new RandomAccessFile(file.toFile(), "r")) {
+      existing.seek(length - 1);
+      return existing.read() != LINE_FEED;
+    }
+  }
+
+  /**
+   * Renames the full file, and the older ones up to the first missing one. If this fails, the full
+   * file grows further. The next try then deletes no older file, because one is missing.
+   */
+  private void rename() {
+    int last = 1;
+    while (last < kept && Files.exists(numbered(file, last))) {
+      last++;
+    }
+    try {
+      for (int number = last; number > 0; number--) {
+        Path newer = numbered(file, number - 1);
+        Files.move(newer, numbered(file, number), StandardCopyOption.REPLACE_EXISTING);
+      }
+    } catch (IOException e) {
+      LOGGER.atWarn().setCause(e).log("full audit file cannot be renamed");
+    }
+  }
+
+  /** Number 0 is the current file. Higher numbers are older files. */
+  static Path numbered(Path file, int number) {
+    return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (output == null) {
+      return;
+    }
+    try {
+      output.close();
+    } catch (IOException e) {
+      LOGGER.atWarn().setCause(e).log("audit file cannot be closed");
+    }
+    output = null;
+  }
+}

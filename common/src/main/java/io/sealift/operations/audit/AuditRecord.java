@@ -1,0 +1,16 @@
+package io.sealift.operations.audit;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.time.Instant;
+
+/**
+ * One line of an audit log.
+ *
+ * @param id unique among all records
+ * @param recordedBy the coordinator or agent that wrote the record
+ */
+record AuditRecord(Instant time, String id, String recordedBy, @JsonUnwrapped AuditEntry entry) {
+  AuditRecord withAtMost(int each) {
+    return new AuditRecord(time, id, recordedBy, entry.withAtMost(each));
+  }
+}

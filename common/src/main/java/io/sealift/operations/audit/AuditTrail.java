@@ -1,0 +1,184 @@
+package io.sealift.operations.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.model.IdSource;
+import io.sealift.operations.audit.AuditEntry.Outcome;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.telemetry.MetricNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the audit log of one process. Accepted actions go into one file and refused ones into
+ * another, so that neither can push out the other. {@link RecordBudget} limits both for each
+ * account. Accepted actions above the limit go into a third file. If a record cannot be written, it
+ * goes into the log as an error, and the action continues. The reason is in {@code
+ * docs/decisions/0007-audit-log.md}. Safe for use by many threads.
+ */
+public final class AuditTrail implements AutoCloseable {
+  /** The logger for records if there is no audit file. */
+  public static final String LOGGER_NAME = "sealift.audit";
+
+  /** The longest line, in bytes. A record with more ids says how many it omits. */
+  static final int MOST_BYTES = 4 << 10;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(AuditTrail.class);
+  private static final Logger RECORDS = LoggerFactory.getLogger(LOGGER_NAME);
+  // Escapes control characters, bidirectional ones and lookalikes, so that a line is printable
+  // ASCII.
+  private static final ObjectWriter JSON =
+      StrictJson.mapper().writerFor(AuditRecord.class).with(JsonWriteFeature.ESCAPE_NON_ASCII);
+  private static final String DELETE = "\u007f";
+  private static final String ESCAPED_DELETE = "\\u007f";
+  private static final int FIRST_CUT = 64;
+
+  /**
+   * The destinations of the records.
+   *
+   * @param surplus for accepted actions above the limit of an account
+   */
+  public record Destinations(
+      AuditDestination accepted, AuditDestination refused, AuditDestination surplus) {
+    public Destinations(AuditDestination all) {
+      this(all, all, all);
+    }
+  }
+
+  private final Destinations destinations;
+  private final String recordedBy;
+  private final Counter failures;
+  private final IdSource ids;
+  private final InstantSource clock;
+  private final RecordBudget budget = new RecordBudget();
+  private final Schedule timer = new Schedule("audit");
+
+  /** {@code recordedBy} is the coordinator or agent that writes the records. */
+  public AuditTrail(
+      Destinations destinations,
+      String recordedBy,
+      MeterRegistry meters,
+      IdSource ids,
+      InstantSource clock) {
+    this.destinations = destinations;
+    this.recordedBy = recordedBy;
+    this.failures = meters.counter(MetricNames.AUDIT_FAILURES);
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  /**
+   * Opens the audit log. Every minute, it writes a summary of the actions above the limits.
+   *
+   * @throws IOException if a file cannot be written, unless its disk is only read-only or full
+   */
+  public static AuditTrail open(
+      AuditSettings settings,
+      String recordedBy,
+      MeterRegistry meters,
+      IdSource ids,
+      InstantSource clock)
+      throws IOException {
+    AuditTrail trail = new AuditTrail(destinations(settings), recordedBy, meters, ids, clock);
+    trail.timer.repeat(Duration.ofMinutes(1), Duration.ofMinutes(1), trail::sumUp);
+    return trail;
+  }
+
+  private static Destinations destinations(AuditSettings settings) throws IOException {
+    if (settings.file().isEmpty()) {
+      return new Destinations(
+          line -> RECORDS.atInfo().addKeyValue("audit", line).log("audit record"));
+    }
+    List<Path> files = AuditSettings.files(settings.file().get());
+    List<AuditDestination> opened = new ArrayList<>();
+    try {
+      for (Path file : files) {
+        opened.add(file(file, settings));
+      }
+      return new Destinations(opened.get(0), opened.get(1), opened.get(2));
+    } finally {
+      if (opened.size() < files.size()) {
+        opened.forEach(AuditDestination::close);
+      }
+    }
+  }
+
+  private static AuditDestination file(Path file, AuditSettings settings) throws IOException {
+    try {
+      return AuditFile.open(file, settings.size().bytes(), settings.kept());
+    } catch (IOException e) {
+      throw new IOException(
+          "log.audit-file: cannot write %s: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Records one action. Above the limit of the account, a refused action is only counted, and an
+   * accepted one goes into a separate file.
+   */
+  public synchronized void record(AuditEntry entry) {
+    boolean isAccepted = entry.outcome() == Outcome.ACCEPTED;
+    if (budget.take(entry, clock.instant())) {
+      write(isAccepted ? destinations.accepted() : destinations.refused(), entry);
+    } else if (isAccepted) {
+      write(destinations.surplus(), entry);
+    }
+  }
+
+  synchronized void sumUp() {
+    for (AuditEntry summary : budget.summaries()) {
+      boolean isAccepted = summary.outcome() == Outcome.ACCEPTED;
+      write(isAccepted ? destinations.accepted() : destinations.refused(), summary);
+    }
+  }
+
+  private void write(AuditDestination destination, AuditEntry entry) {
+    String line = line(entry);
+    try {
+      destination.append(line);
+    } catch (IOException e) {
+      failures.increment();
+      LOGGER
+          .atError()
+          .addKeyValue("reason", e.toString())
+          .addKeyValue("audit", line)
+          .log("audit record not written to its file");
+    }
+  }
+
+  private String line(AuditEntry entry) {
+    AuditRecord written = new AuditRecord(clock.instant(), ids.next(), recordedBy, entry);
+    String line = json(written);
+    for (int most = FIRST_CUT; line.length() > MOST_BYTES && most > 0; most /= 2) {
+      line = json(written.withAtMost(most / 2));
+    }
+    return line;
+  }
+
+  private static String json(AuditRecord written) {
+    try {
+      return JSON.writeValueAsString(written).replace(DELETE, ESCAPED_DELETE);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("cannot write an audit record as JSON", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+    sumUp();
+    destinations.accepted().close();
+    destinations.refused().close();
+    destinations.surplus().close();
+  }
+}

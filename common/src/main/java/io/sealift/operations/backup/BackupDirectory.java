@@ -1,0 +1,205 @@
+package io.sealift.operations.backup;
+
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The backups of one machine, at one holder. A file's name has a running number and the time of its
+ * arrival, so neither the sender nor a wrong clock decides the order. Thread-safe. Several
+ * processes may share the directory; at worst, they store a backup twice.
+ */
+public final class BackupDirectory {
+  private static final Pattern NAME =
+      Pattern.compile("(\\d{9})_(\\d{4}-\\d\\d-\\d\\dT\\d\\d)-(\\d\\d)-(\\d\\dZ)\\.backup");
+  private static final int LAST_NUMBER = 999_999_999;
+  private static final String UNFINISHED = ".unfinished-";
+  private static final Duration ABANDONED = Duration.ofDays(1);
+  private static final Duration TRUSTED = Duration.ofDays(1);
+
+  /**
+   * An intact backup.
+   *
+   * @param storedAt by the holder's clock, in whole seconds
+   */
+  public record Stored(Path file, Instant storedAt, SealedBackup backup) {}
+
+  private record FileVersion(Path file, FileTime changedAt, long size) {}
+
+  private final Path directory;
+
+  /** A file is checked again only after a change or a day, because it may be large. */
+  private volatile Map<FileVersion, Optional<Stored>> checked = Map.of();
+
+  private volatile Instant checkedSince = Instant.MIN;
+
+  /** Reads and creates nothing yet. */
+  public BackupDirectory(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Returns the files, also damaged ones, the newest first. */
+  public List<Path> files() throws IOException {
+    return Directories.list(directory).stream()
+        .filter(file -> name(file).matches())
+        .sorted(Comparator.reverseOrder())
+        .toList();
+  }
+
+  private static Matcher name(Path file) {
+    return NAME.matcher(String.valueOf(file.getFileName()));
+  }
+
+  /** Returns the intact backups, the newest first. */
+  public List<Stored> list() throws IOException {
+    Map<FileVersion, Optional<Stored>> present = new LinkedHashMap<>();
+    for (Path file : files()) {
+      try {
+        BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class);
+        FileVersion version = new FileVersion(file, facts.lastModifiedTime(), facts.size());
+        present.put(
+            version, Objects.requireNonNullElseGet(checked.get(version), () -> check(file)));
+      } catch (NoSuchFileException e) {
+        // Another process has deleted an old backup.
+      }
+    }
+    checked = present;
+    return present.values().stream().flatMap(Optional::stream).toList();
+  }
+
+  private static Optional<Stored> check(Path file) {
+    try {
+      return Optional.of(
+          new Stored(
+              file, Instant.parse(name(file).replaceFirst("$2:$3:$4")), SealedBackup.read(file)));
+    } catch (IOException | DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Reads a small backup. Empty if it has been damaged since its check; then it is no longer
+   * listed.
+   */
+  public Optional<byte[]> read(Stored stored) {
+    try {
+      byte[] file = Files.readAllBytes(stored.file());
+      SealedBackup.read(stored.file().toString(), file);
+      return Optional.of(file);
+    } catch (IOException e) {
+      checked = Map.of();
+      return Optional.empty();
+    }
+  }
+
+  /** Stores a copy, unless it is the newest one already. */
+  public void add(SealedBackup backup, Instant now) throws IOException {
+    if (list().stream().limit(1).noneMatch(stored -> stored.backup().id().equals(backup.id()))) {
+      write(backup::copyTo, now);
+    }
+  }
+
+  /** Stores a new file. It gets its name only after it was read back, so a failure leaves none. */
+  public void write(SealedBackup.Content file, Instant now) throws IOException {
+    Directories.createMissingPrivate(directory);
+    Path unfinished = directory.resolve(UNFINISHED + UUID.randomUUID());
+    try {
+      AtomicFile.writePrivate(
+          unfinished,
+          output -> {
+            file.writeTo(output);
+            return unfinished;
+          });
+      SealedBackup.read(unfinished);
+      int last =
+          files().stream()
+              .findFirst()
+              .map(newest -> Integer.parseInt(name(newest).replaceFirst("$1")))
+              .orElse(0);
+      if (last == LAST_NUMBER) {
+        throw new IOException(
+            "%s has the highest possible number; rename it".formatted(files().get(0)));
+      }
+      // Some file systems allow no colon in a name.
+      String time = now.truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+      Files.move(
+          unfinished,
+          directory.resolve(String.format(Locale.ROOT, "%09d_%s.backup", last + 1, time)),
+          StandardCopyOption.ATOMIC_MOVE);
+      Directories.sync(directory);
+    } finally {
+      Files.deleteIfExists(unfinished);
+    }
+  }
+
+  /** Stores a backup in a directory. */
+  @FunctionalInterface
+  public interface Addition {
+    void run() throws IOException;
+  }
+
+  /**
+   * Prunes before an addition, because the disk may be full, and again after it.
+   *
+   * @param needed the ids of backups that stay in any case
+   */
+  public void pruneAround(Instant certain, List<String> needed, Addition addition)
+      throws IOException {
+    prune(certain, needed);
+    addition.run();
+    prune(certain, needed);
+  }
+
+  /**
+   * Deletes the backups that {@link BackupRetention} does not keep, and the remains of crashes.
+   *
+   * @param certain a time that has certainly come
+   */
+  public void prune(Instant certain) throws IOException {
+    prune(certain, List.of());
+  }
+
+  private void prune(Instant certain, List<String> needed) throws IOException {
+    // A file can rot without a change of its time or size.
+    if (checkedSince.plus(TRUSTED).isBefore(certain)) {
+      checkedSince = certain;
+      checked = Map.of();
+    }
+    // A file that could not be read gets another chance, because the error may have passed.
+    Map<FileVersion, Optional<Stored>> intact = new HashMap<>(checked);
+    intact.values().removeIf(Optional::isEmpty);
+    checked = intact;
+    for (Stored old : BackupRetention.expired(list(), certain)) {
+      if (!needed.contains(old.backup().id())) {
+        Files.deleteIfExists(old.file());
+      }
+    }
+    for (Path file : Directories.list(directory)) {
+      if (String.valueOf(file.getFileName()).startsWith(UNFINISHED)
+          && Instant.ofEpochMilli(file.toFile().lastModified()).plus(ABANDONED).isBefore(certain)) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+}

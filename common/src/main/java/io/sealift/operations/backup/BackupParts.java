@@ -1,0 +1,66 @@
+package io.sealift.operations.backup;
+
+import com.github.luben.zstd.ZstdInputStream;
+import com.github.luben.zstd.ZstdOutputStream;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The beginning of the head office's backup. The records of the journal follow it, and both are
+ * compressed together.
+ *
+ * @param parts by name
+ */
+public record BackupParts(Map<String, BackupContents> parts) {
+  private static final int LEVEL = 6;
+
+  /**
+   * 16 MiB. Each site's image of a version repeats the same sketch, often far from the last one.
+   */
+  private static final int WINDOW_LOG = 24;
+
+  public BackupParts {
+    parts = Collections.unmodifiableMap(new TreeMap<>(parts));
+  }
+
+  /** Writes the parts and the journal, and closes the stream. */
+  public void writeTo(OutputStream plain, SealedBackup.Content journal) throws IOException {
+    try (var zstd = new ZstdOutputStream(plain, LEVEL);
+        var output = new DataOutputStream(new BufferedOutputStream(zstd.setLong(WINDOW_LOG)))) {
+      byte[] json = StrictJson.bytes(this);
+      output.writeInt(json.length);
+      output.write(json);
+      journal.writeTo(output);
+    }
+  }
+
+  /** Returns the stream for {@link #readFrom}. */
+  public static InputStream open(SealedBackup backup, RecoveryKey key) throws IOException {
+    return new BufferedInputStream(
+        new ZstdInputStream(backup.open(key, key.publicHalf().headOffice())));
+  }
+
+  /** Leaves the stream at the start of the journal. */
+  public static BackupParts readFrom(InputStream input) throws IOException {
+    return PeerJson.read(input.readNBytes(new DataInputStream(input).readInt()), BackupParts.class);
+  }
+
+  /** Reads the whole backup, so a failure shows before anything is restored. */
+  public static BackupParts of(SealedBackup backup, RecoveryKey key) throws IOException {
+    try (InputStream input = open(backup, key)) {
+      BackupParts parts = readFrom(input);
+      input.transferTo(OutputStream.nullOutputStream());
+      return parts;
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.sealift.operations.backup;
+
+import io.sealift.operations.backup.BackupDirectory.Stored;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which backups of one machine a holder keeps: at most 102 files. The sender may be
+ * hostile, so its flood displaces only backups that arrived on the same day, and not the first one.
+ */
+public final class BackupRetention {
+  private static final int NEWEST = 8;
+
+  /** A destroyed key stays in older backups for this many days. */
+  private static final int DAYS = 30;
+
+  /** The oldest series win, so invented ones displace none. */
+  private static final int SERIES = 32;
+
+  private BackupRetention() {}
+
+  /** Returns the last backup of each key ring or cluster. Both lists have the newest first. */
+  public static List<Stored> lastOfEachSeries(List<Stored> backups) {
+    Set<String> seen = new HashSet<>();
+    return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();
+  }
+
+  /** Returns the backups to delete. The list has the newest first. */
+  static List<Stored> expired(List<Stored> backups, Instant certain) {
+    List<Stored> last = lastOfEachSeries(backups);
+    List<Stored> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());
+    Map<Instant, Stored> firstOfDay = new HashMap<>();
+    backups.forEach(backup -> firstOfDay.put(day(backup), backup));
+    Set<Instant> days = new HashSet<>();
+    List<Stored> expired = new ArrayList<>();
+    boolean wasReplacedLongAgo = false;
+    for (int index = 0; index < backups.size(); index++) {
+      Stored backup = backups.get(index);
+      boolean standsForDay =
+          (days.add(day(backup)) || firstOfDay.containsValue(backup)) && days.size() <= DAYS + 1;
+      boolean isRecent = !wasReplacedLongAgo && (index < NEWEST || standsForDay);
+      if (!isRecent && !forEver.contains(backup)) {
+        expired.add(backup);
+      }
+      wasReplacedLongAgo |= backup.storedAt().plus(Duration.ofDays(DAYS)).isBefore(certain);
+    }
+    return expired;
+  }
+
+  private static Instant day(Stored backup) {
+    return backup.storedAt().truncatedTo(ChronoUnit.DAYS);
+  }
+}

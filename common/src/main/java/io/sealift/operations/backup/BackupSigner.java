@@ -1,0 +1,56 @@
+package io.sealift.operations.backup;
+
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TextVerifier;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * An Ed25519 key that proves who made a backup.
+ *
+ * @param secret 32 bytes in hexadecimal
+ */
+public record BackupSigner(String secret) {
+  /** The regular expression of {@link #publicKey}. */
+  static final String PUBLIC_FORM = "[A-Za-z0-9+/]{59}=";
+
+  public BackupSigner {
+    if (!secret.matches("[0-9a-f]{64}")) {
+      throw new IllegalArgumentException("a signing key must have 64 hexadecimal digits");
+    }
+  }
+
+  /** Derives the key of a role. It reveals neither the secret nor the keys of other roles. */
+  public static BackupSigner derived(byte[] secret, String role) {
+    return new BackupSigner(
+        HexFormat.of().formatHex(Hashes.hmacSha256(secret, "sealift/1/backup-signer", role)));
+  }
+
+  /** In X.509 encoding, as base64. */
+  public String publicKey() {
+    return texts().verifier().encoded().get(0);
+  }
+
+  String sign(String purpose, String text) {
+    return texts().sign(purpose, text);
+  }
+
+  /** False also for a malformed key or signature. */
+  static boolean verifies(String publicKey, String purpose, String text, String signature) {
+    try {
+      return TextVerifier.of(List.of(publicKey)).verifies(purpose, text, signature);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private TextSigner texts() {
+    return new TextSigner(List.of(HexFormat.of().parseHex(secret)));
+  }
+
+  @Override
+  public String toString() {
+    return "BackupSigner[redacted]";
+  }
+}

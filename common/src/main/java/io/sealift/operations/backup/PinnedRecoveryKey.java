@@ -1,0 +1,55 @@
+package io.sealift.operations.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The only recovery key that a site encrypts its key ring to. Only a command on the site's machine,
+ * or this key's own signature, changes it. So a hostile head office cannot collect key rings.
+ *
+ * @param directory also has the backups of the head office
+ */
+public record PinnedRecoveryKey(Path directory) {
+  public static PinnedRecoveryKey besideRing(Path keyRingDirectory) {
+    return new PinnedRecoveryKey(keyRingDirectory.resolve("backups"));
+  }
+
+  private Path file() {
+    return directory.resolve("recovery-key.pub");
+  }
+
+  /**
+   * Empty until a key is pinned.
+   *
+   * @throws IOException also if the file is damaged, because that must not admit another key
+   */
+  public Optional<PublicRecoveryKey> read() throws IOException {
+    return JsonFile.read(file(), PublicRecoveryKey.class);
+  }
+
+  /** For a command on this machine. */
+  public void pin(PublicRecoveryKey key) throws IOException {
+    JsonFile.write(file(), key);
+  }
+
+  /** Whether the pinned key leads to the cluster's current one, or none is pinned yet. */
+  public boolean admits(RecoveryKeys offered) throws IOException {
+    return read().map(offered.all()::contains).orElse(true);
+  }
+
+  /**
+   * Takes the cluster's current key if it {@link #admits} it.
+   *
+   * @return whether the current key is now the pinned one
+   */
+  public boolean follow(RecoveryKeys offered) throws IOException {
+    if (!admits(offered)) {
+      return false;
+    }
+    if (!read().equals(Optional.of(offered.current()))) {
+      pin(offered.current());
+    }
+    return true;
+  }
+}

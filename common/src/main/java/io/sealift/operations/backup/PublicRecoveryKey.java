@@ -1,0 +1,45 @@
+package io.sealift.operations.backup;
+
+import io.sealift.security.cipher.PublicKeyCipher;
+import io.sealift.security.signature.Hashes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+
+/**
+ * The half of a recovery key that the machines keep. It opens nothing.
+ *
+ * @param encryption backups are encrypted to this X25519 key, in hexadecimal
+ * @param administrator checks the signatures of the recovery key; Ed25519, X.509 encoding in base64
+ * @param headOffice checks the head office's backups, in the same encoding
+ */
+public record PublicRecoveryKey(String encryption, String administrator, String headOffice) {
+  static final String PROOF = "sealift/1/recovery-key-proof";
+
+  public PublicRecoveryKey {
+    if (!encryption.matches("[0-9a-f]{64}")
+        || !administrator.matches(BackupSigner.PUBLIC_FORM)
+        || !headOffice.matches(BackupSigner.PUBLIC_FORM)) {
+      throw new IllegalArgumentException("the public half of the recovery key is malformed");
+    }
+  }
+
+  /** Names the key, in 32 hexadecimal digits. */
+  public String fingerprint() {
+    return Hashes.shortName(text().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Checks the result of {@link RecoveryKey#proof}. */
+  public boolean isProvenBy(String proof) {
+    return BackupSigner.verifies(administrator, PROOF, "", proof);
+  }
+
+  String text() {
+    return String.join("\n", encryption, administrator, headOffice);
+  }
+
+  OutputStream encrypt(byte[] context, OutputStream target) throws IOException {
+    return PublicKeyCipher.encrypt(HexFormat.of().parseHex(encryption), context, target);
+  }
+}

@@ -1,0 +1,278 @@
+package io.sealift.operations.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.security.cipher.PublicKeyCipher;
+import io.sealift.security.signature.Hashes;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A whole backup whose signature has been checked. A holder needs no secret for that. Immutable.
+ *
+ * <pre>
+ *   file = "SLBK" ‖ format (1 B) ‖ length of header (2 B) ‖ header ‖ content ‖ signature (64 B)
+ * </pre>
+ *
+ * <p>The signature covers the SHA-256 of all bytes before it. The header is also the context of the
+ * {@link PublicKeyCipher}, so nobody can sign another's content as their own.
+ *
+ * <p>This layout is the same in all formats. So a holder checks and keeps the backups of newer
+ * releases, and only {@link #open} refuses them.
+ */
+public final class SealedBackup {
+  private static final byte[] MAGIC = {'S', 'L', 'B', 'K'};
+  private static final String PURPOSE = "sealift/1/backup";
+  private static final int SIGNATURE_LENGTH = 64;
+  private static final int BUFFER = 64 << 10;
+
+  /**
+   * The facts that every holder can read.
+   *
+   * @param region whose key ring this is; empty for the head office
+   * @param series the id of the key ring, or names the cluster. Holders keep the last backup of
+   *     each
+   * @param state equal for two backups if nothing that matters has changed between them
+   * @param at by the maker's clock
+   */
+  public record Label(Optional<RegionId> region, String series, String state, Instant at) {
+    public Label {
+      if (!series.matches("[a-z0-9-]{1,64}") || !state.matches("[0-9a-f]{32}")) {
+        throw new IllegalArgumentException("the label of the backup is malformed");
+      }
+    }
+  }
+
+  private record Header(Label label, String recoveryKey, String signer) {}
+
+  /** Opens the same bytes each time. */
+  @FunctionalInterface
+  private interface Source {
+    InputStream open() throws IOException;
+  }
+
+  /** Writes the plain content of a backup. */
+  @FunctionalInterface
+  public interface Content {
+    void writeTo(OutputStream plain) throws IOException;
+  }
+
+  private final String name;
+  private final Source source;
+  private final long size;
+  private final byte[] start;
+  private final int format;
+  private final byte[] json;
+  private final Header header;
+  private final String id;
+
+  private SealedBackup(String name, Source source, long size) throws IOException {
+    this.name = name;
+    this.source = source;
+    this.size = size;
+    try (DataInputStream file = new DataInputStream(new BufferedInputStream(source.open()))) {
+      require(Arrays.equals(file.readNBytes(MAGIC.length), MAGIC));
+      format = file.readUnsignedByte();
+      json = file.readNBytes(file.readUnsignedShort());
+      @Nullable Header found = StrictJson.lenient(Header.class).readValue(json);
+      if (found == null) {
+        throw damaged();
+      }
+      header = found;
+      byte[] context = context(format, json);
+      start = Arrays.copyOf(context, context.length + PublicKeyCipher.KEY_LENGTH);
+      file.readFully(start, context.length, PublicKeyCipher.KEY_LENGTH);
+      MessageDigest digest = Hashes.newSha256();
+      digest.update(start);
+      for (long left = size - start.length - SIGNATURE_LENGTH; left > 0; left -= BUFFER) {
+        digest.update(file.readNBytes((int) Math.min(left, BUFFER)));
+      }
+      byte[] hash = digest.digest();
+      String signature = Base64.getEncoder().encodeToString(file.readNBytes(SIGNATURE_LENGTH));
+      require(header.recoveryKey().matches("[0-9a-f]{32}"));
+      require(
+          BackupSigner.verifies(
+              header.signer(), PURPOSE, HexFormat.of().formatHex(hash), signature));
+      id = Hashes.shortName(hash);
+    } catch (EOFException | JsonProcessingException | CharConversionException e) {
+      throw damaged();
+    }
+  }
+
+  /**
+   * Reads a whole file once.
+   *
+   * @throws IOException also if it is cut off or altered
+   */
+  public static SealedBackup read(Path file) throws IOException {
+    return read(file.toString(), file);
+  }
+
+  /** The same, with another name for messages. */
+  public static SealedBackup read(String name, Path file) throws IOException {
+    // A restore reads root's file again while it acts as the user of the services.
+    Source source =
+        ActingUser.isRoot()
+            ? () -> ActingUser.asRoot(() -> OpenedFile.newInputStream(file))
+            : () -> Files.newInputStream(file);
+    return new SealedBackup(name, source, Files.size(file));
+  }
+
+  /** The same for bytes, which the caller must not change afterwards. */
+  public static SealedBackup read(String name, byte[] bytes) throws IOException {
+    return new SealedBackup(name, () -> new ByteArrayInputStream(bytes), bytes.length);
+  }
+
+  /** The same for a file in base64. */
+  public static SealedBackup decode(String name, String base64) throws IOException {
+    try {
+      return read(name, Base64.getDecoder().decode(base64));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(name + ": is not base64", e);
+    }
+  }
+
+  /** Writes a backup, and leaves the file open. */
+  public static void write(
+      OutputStream file, Label label, PublicRecoveryKey key, BackupSigner signer, Content content)
+      throws IOException {
+    byte[] context =
+        context(
+            DataFormat.CURRENT,
+            StrictJson.bytes(new Header(label, key.fingerprint(), signer.publicKey())));
+    DigestOutputStream signed = new DigestOutputStream(file, Hashes.newSha256());
+    signed.write(context);
+    try (OutputStream plain = key.encrypt(context, signed)) {
+      content.writeTo(plain);
+    }
+    String hash = HexFormat.of().formatHex(signed.getMessageDigest().digest());
+    file.write(Base64.getDecoder().decode(signer.sign(PURPOSE, hash)));
+  }
+
+  /** Returns the file of a small backup. */
+  public static byte[] seal(Label label, PublicRecoveryKey key, BackupSigner signer, byte[] content)
+      throws IOException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    write(file, label, key, signer, plain -> plain.write(content));
+    return file.toByteArray();
+  }
+
+  private static byte[] context(int format, byte[] header) {
+    return ByteBuffer.allocate(MAGIC.length + 1 + Short.BYTES + header.length)
+        .put(MAGIC)
+        .put((byte) format)
+        .putShort((short) header.length)
+        .put(header)
+        .array();
+  }
+
+  /** Names these bytes, in 32 hexadecimal digits. */
+  public String id() {
+    return id;
+  }
+
+  /** In bytes. */
+  public long size() {
+    return size;
+  }
+
+  public Label label() {
+    return header.label();
+  }
+
+  /** The public key that has signed the file. Anybody can sign, so the reader must know it. */
+  public String signer() {
+    return header.signer();
+  }
+
+  public boolean isFor(PublicRecoveryKey key) {
+    return header.recoveryKey().equals(key.fingerprint());
+  }
+
+  /** Returns up to {@code length} bytes of the encrypted file. */
+  public byte[] piece(long offset, int length) throws IOException {
+    try (InputStream file = source.open()) {
+      file.skipNBytes(offset);
+      return file.readNBytes(length);
+    }
+  }
+
+  /** Writes the encrypted file. */
+  public void copyTo(OutputStream target) throws IOException {
+    try (InputStream file = source.open()) {
+      file.transferTo(target);
+    }
+  }
+
+  /**
+   * Returns the plain content.
+   *
+   * @param maker the public key of the only machine that may have made this backup
+   * @throws IOException also if the backup has another recovery key or maker, or needs a newer
+   *     release
+   */
+  public InputStream open(RecoveryKey key, String maker) throws IOException {
+    if (!isFor(key.publicHalf())) {
+      throw new IOException(
+          "%s: needs the recovery key with the fingerprint %s, and this one has %s"
+              .formatted(name, header.recoveryKey(), key.publicHalf().fingerprint()));
+    }
+    if (!signer().equals(maker)) {
+      throw new IOException(
+          name + ": is forged, because another machine has signed it; use another backup");
+    }
+    DataFormat.require("the backup " + name, format, json);
+    InputStream file = new BufferedInputStream(source.open());
+    try {
+      // The start fixes the content's key, so a file that was swapped since the check does not
+      // open.
+      file.mark(start.length);
+      require(Arrays.equals(file.readNBytes(start.length), start));
+      file.reset();
+      byte[] context = file.readNBytes(start.length - PublicKeyCipher.KEY_LENGTH);
+      return PublicKeyCipher.decrypt(key.decryptionSecret(), context, file);
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  /** Like {@link #open}, for a small backup. */
+  public byte[] content(RecoveryKey key, String maker) throws IOException {
+    try (InputStream plain = open(key, maker)) {
+      return plain.readAllBytes();
+    }
+  }
+
+  private void require(boolean sound) throws IOException {
+    if (!sound) {
+      throw damaged();
+    }
+  }
+
+  private IOException damaged() {
+    return new IOException(name + ": is incomplete or damaged; use another backup");
+  }
+}

@@ -1,0 +1,123 @@
+package io.sealift.operations.doctor;
+
+import io.sealift.model.WriteRefusal;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.runtime.config.ByteSize;
+import io.sealift.runtime.file.DiskReserve;
+import io.sealift.runtime.file.WriteProbe;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.ServiceUser;
+import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.Pem;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Optional;
+
+/** Checks of a machine's disks, certificates and clock. They send nothing, and leave no file. */
+public final class MachineChecks {
+  /** Sealift works with more, but then the logs of two machines are hard to compare. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
+
+  private static final String SET_CLOCK =
+      "correct the clock, for example with: timedatectl set-ntp true";
+
+  private MachineChecks() {}
+
+  /** Checks that the directory is writable, and that more than the reserve is free. */
+  public static CheckResult disk(Path directory, long reserve) throws IOException {
+    try {
+      directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+    } catch (NoSuchFileException e) {
+      return CheckResult.failed(
+          "disk",
+          directory + " does not exist",
+          "mount its disk; on a new machine, start the service");
+    } catch (AccessDeniedException e) {
+      String user = ActingUser.name();
+      String text = "user %s may not write to %s".formatted(user, directory);
+      return ServiceUser.NAME.equals(user)
+          ? CheckResult.failed("disk", text, "give the directory to this user")
+          : CheckResult.notChecked("disk", text);
+    } catch (FileSystemException e) {
+      return unwritable(directory, e.getReason());
+    }
+    Optional<WriteRefusal> refusal = WriteProbe.refusal(directory);
+    if (refusal.isPresent() && refusal.get() != WriteRefusal.FULL) {
+      return unwritable(
+          directory,
+          refusal.get() == WriteRefusal.READ_ONLY
+              ? "Read-only file system"
+              : "a trial write has failed");
+    }
+    DiskReserve disk = new DiskReserve(directory, reserve);
+    Optional<String> shortage =
+        disk.shortage()
+            .or(
+                () ->
+                    refusal
+                        .filter(WriteRefusal.FULL::equals)
+                        .map(full -> directory + " has no space, inodes or quota left"));
+    return shortage.isPresent()
+        ? CheckResult.failed(
+            "disk", shortage.get(), "delete old images or other files, or enlarge the disk")
+        : CheckResult.ok(
+            "disk",
+            "%s is writable, and %s are free"
+                .formatted(directory, ByteSize.rounded(disk.allFreeBytes())));
+  }
+
+  private static CheckResult unwritable(Path directory, String reason) {
+    return CheckResult.failed(
+        "disk",
+        "cannot write to %s: %s".formatted(directory, reason),
+        "look for disk errors with dmesg, repair the file system, mount it for writing, and restart"
+            + " the service");
+  }
+
+  /** Checks the first certificate of a PEM file. One that is not valid yet shows a wrong clock. */
+  public static CheckResult certificate(Path file, Instant now) throws IOException {
+    file.getFileSystem().provider().checkAccess(file, AccessMode.READ);
+    X509Certificate certificate = Pem.certificates(file).get(0);
+    if (certificate.getNotBefore().toInstant().isAfter(now)) {
+      return CheckResult.failed(
+          "clock",
+          "the date here is %s, before this machine's certificate was issued"
+              .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC)),
+          SET_CLOCK);
+    }
+    String text = file + " " + Expiry.words(Expiry.of(certificate), now);
+    return Expiry.of(certificate).isAfter(now)
+        ? CheckResult.ok("certificate", text)
+        : CheckResult.failed(
+            "certificate",
+            text,
+            "if today is not %s, set the clock; otherwise %s"
+                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), Expiry.REMEDY));
+  }
+
+  /** Judges how far this machine's clock is ahead of the head office's, if that is known. */
+  public static CheckResult clock(Optional<Duration> ahead) {
+    if (ahead.isEmpty()) {
+      return CheckResult.notChecked("clock", "the head office's time is not known");
+    }
+    Duration distance = ahead.get().abs();
+    return distance.compareTo(CLOCK_TOLERANCE) < 0
+        ? CheckResult.ok("clock", "agrees with the head office's")
+        : CheckResult.failed(
+            "clock",
+            "is %d minutes %s the head office's"
+                .formatted(
+                    distance.plusSeconds(30).toMinutes(),
+                    ahead.get().isNegative() ? "behind" : "ahead of"),
+            SET_CLOCK);
+  }
+}

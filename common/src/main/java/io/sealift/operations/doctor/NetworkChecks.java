@@ -1,0 +1,176 @@
+package io.sealift.operations.doctor;
+
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.PathCheck;
+import io.sealift.net.dial.PathFault;
+import io.sealift.net.dial.PathFault.Cause;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.Proxies;
+import io.sealift.net.dial.ProxyException;
+import io.sealift.net.dial.Way;
+import io.sealift.net.kafka.KafkaPath;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.security.tls.CertificateTrust;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
+
+/** Turns the diagnosis of a path into the doctor's lines: name, port and packet size. */
+public final class NetworkChecks {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** How to find and recognize an agent. */
+  public record AgentAddress(
+      RegionId region, AgentPorts ports, Optional<Integer> blockPort, String certificateSha256) {}
+
+  private NetworkChecks() {}
+
+  /** Only for requests that carry no secret. */
+  public static SSLSocketFactory anyCertificate() {
+    return CertificateTrust.context(any -> {}).getSocketFactory();
+  }
+
+  public static List<CheckResult> kafka(KafkaSettings kafka) {
+    String servers = kafka.bootstrapServers();
+    Optional<Path> unusable = kafka.clientCertificate().filter(file -> !isValid(file));
+    if (unusable.isPresent()) {
+      return List.of(
+          CheckResult.notChecked(
+              "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())));
+    }
+    Optional<PathFault> fault = KafkaPath.fault(kafka);
+    return fault.isEmpty() && KafkaPath.needsLogin(kafka)
+        ? List.of(
+            CheckResult.notChecked(
+                "port",
+                "Kafka at %s takes connections, but answers only after a login".formatted(servers)))
+        : lines("Kafka", servers, fault);
+  }
+
+  private static boolean isValid(Path certificate) {
+    try {
+      return !MachineChecks.certificate(certificate, Instant.now()).hasFailed();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Checks both ports of an agent, on the way that transfers take. */
+  public static List<CheckResult> agent(AgentAddress agent, Proxies proxies) {
+    SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    String control = "the control port of " + agent.region();
+    String block = "the block port of " + agent.region();
+    Way way;
+    try (Dialed dialed =
+        agent.ports().control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
+      way = dialed.way();
+    } catch (IOException e) {
+      return explain(
+          control, new PathCheck(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)), e);
+    }
+    List<CheckResult> results =
+        new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
+    if (agent.blockPort().isEmpty() || results.stream().anyMatch(CheckResult::hasFailed)) {
+      results.add(CheckResult.notChecked("port", block));
+    } else {
+      results.addAll(
+          along(
+              agent.ports().block(way, agent.blockPort().get()).ways().get(0),
+              block,
+              PortKind.BLOCK,
+              Optional.empty()));
+    }
+    return results;
+  }
+
+  /** Checks a port on one way, which may lead through a proxy. */
+  public static List<CheckResult> along(
+      Way way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
+    if (way.proxy().isEmpty()) {
+      return lines(
+          what, way.endpoint().toString(), new PathCheck(way.endpoint(), kind, tls).fault());
+    }
+    try (Dialed dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
+      return List.of(
+          CheckResult.ok(
+              "port",
+              "%s at %s answers through the proxy".formatted(what, dialed.way().endpoint())),
+          CheckResult.notChecked("packet-size", "a proxy hides the path behind it"));
+    } catch (IOException e) {
+      return List.of(refusedByProxy(what, e));
+    }
+  }
+
+  /** Names the cause of a connection that has failed. */
+  public static List<CheckResult> explain(String what, PathCheck path, IOException failure) {
+    if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(ProxyException.class::isInstance)) {
+      return List.of(refusedByProxy(what, failure));
+    }
+    return lines(
+        what,
+        path.server().toString(),
+        path.fault()
+            .or(
+                () ->
+                    Optional.of(
+                        new PathFault(Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
+  }
+
+  public static CheckResult refusedByProxy(String what, IOException failure) {
+    return CheckResult.failed(
+        "port",
+        "cannot reach %s: %s".formatted(what, failure.getMessage()),
+        "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
+  }
+
+  private static List<CheckResult> lines(String what, String address, Optional<PathFault> fault) {
+    String host = address.replaceAll(":\\d+(?=,|$)", "");
+    String port = what + " at " + address;
+    String packets = "large packets to and from " + host;
+    Predicate<Cause> is = cause -> fault.map(PathFault::cause).equals(Optional.of(cause));
+    Function<String, CheckResult> failed =
+        check ->
+            CheckResult.failed(
+                check,
+                "%s: %s"
+                    .formatted(
+                        check.equals("port") ? "cannot reach " + port : host,
+                        fault.orElseThrow().finding()),
+                fault.orElseThrow().remedy());
+    if (is.test(Cause.UNKNOWN_NAME)) {
+      return List.of(
+          failed.apply("name"),
+          CheckResult.notChecked("port", port),
+          CheckResult.notChecked("packet-size", packets));
+    }
+    CheckResult name =
+        CheckResult.ok(
+            "name", host + (host.matches("[\\d.]+|\\[.*") ? " needs no lookup" : " is known here"));
+    if (fault.isPresent() && !is.test(Cause.LARGE_PACKETS_LOST)) {
+      return List.of(
+          name,
+          failed.apply(is.test(Cause.CERTIFICATE_DATES) ? "certificate" : "port"),
+          CheckResult.notChecked("packet-size", packets));
+    }
+    return List.of(
+        name,
+        CheckResult.ok("port", port + " answers"),
+        fault.isPresent()
+            ? failed.apply("packet-size")
+            : CheckResult.ok("packet-size", packets + " arrive"));
+  }
+}

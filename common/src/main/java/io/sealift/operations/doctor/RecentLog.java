@@ -1,0 +1,28 @@
+package io.sealift.operations.doctor;
+
+import io.sealift.protocol.message.AgentMessage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/** The last lines of this process's log. They are in memory, so they need no disk. Thread-safe. */
+public final class RecentLog {
+  public static final RecentLog OF_PROCESS = new RecentLog();
+
+  /** Far more than a report shows, so that a cut never leaves half a secret in sight. */
+  private static final int MAX_CHARACTERS = 4_000;
+
+  private final Deque<String> lines = new ArrayDeque<>();
+
+  public synchronized void add(String line) {
+    if (lines.size() == AgentMessage.SiteDiagnosed.MAX_LINES) {
+      lines.removeFirst();
+    }
+    lines.addLast(line.substring(0, Math.min(line.length(), MAX_CHARACTERS)));
+  }
+
+  /** The oldest first. They must pass a {@link Redaction} before they leave the process. */
+  public synchronized List<String> lines() {
+    return List.copyOf(lines);
+  }
+}

@@ -1,6 +1,0 @@
-package io.sealift.protocol;
-
-import io.sealift.model.AttemptId;
-
-/** Identifies the file that one attempt wrote for a segment. */
-public record SegmentFileName(int segment, AttemptId attempt) {}

@@ -1,0 +1,231 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.operations.audit.AuditReader;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Accounts, access keys, sessions, quotas, resource groups and webhooks. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class AccountApi {
+  public static final ApiRoute<Empty, AccountsJson> LIST_ACCOUNTS =
+      ApiRoute.get("/v1/accounts", AccountsJson.class);
+  public static final ApiRoute<NewAccount, NewAccessKey> CREATE_ACCOUNT =
+      ApiRoute.postOnce("/v1/accounts", NewAccessKey.class);
+  public static final ApiRoute<AccessKeyRequest, NewAccessKey> CREATE_ACCESS_KEY =
+      ApiRoute.postOnce("/v1/accounts/:accountId/keys", NewAccessKey.class);
+  public static final ApiRoute<Empty, Empty> ENABLE_ACCESS_KEY =
+      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/enable", Empty.class);
+  public static final ApiRoute<DisableRequest, DisabledAccessKey> DISABLE_ACCESS_KEY =
+      ApiRoute.post("/v1/accounts/:accountId/keys/:accessKeyId/disable", DisabledAccessKey.class);
+  public static final ApiRoute<Empty, Empty> DELETE_ACCESS_KEY =
+      ApiRoute.delete("/v1/accounts/:accountId/keys/:accessKeyId", Empty.class);
+  public static final ApiRoute<Empty, SessionJson> CREATE_SESSION =
+      ApiRoute.postOnce("/v1/sessions", SessionJson.class);
+  public static final ApiRoute<Empty, SessionJson> GET_SESSION =
+      ApiRoute.get("/v1/sessions/current", SessionJson.class);
+  public static final ApiRoute<Empty, Empty> END_SESSION =
+      ApiRoute.delete("/v1/sessions/current", Empty.class);
+  public static final ApiRoute<Empty, SignInLinkJson> CREATE_SIGN_IN_LINK =
+      ApiRoute.post("/v1/sign-in-links", SignInLinkJson.class);
+  public static final ApiRoute<NewToken, TokenJson> CREATE_TOKEN =
+      ApiRoute.post("/v1/tokens", TokenJson.class);
+  public static final ApiRoute<ListFilter, UsageListJson> LIST_USAGE =
+      ApiRoute.get("/v1/usage", UsageListJson.class);
+  public static final ApiRoute<QuotaRequest, StorageUsage> SET_QUOTA =
+      ApiRoute.post("/v1/accounts/:accountId/quotas/:region", StorageUsage.class);
+  public static final ApiRoute<Empty, Empty> REMOVE_QUOTA =
+      ApiRoute.delete("/v1/accounts/:accountId/quotas/:region", Empty.class);
+  public static final ApiRoute<ListFilter, ResourceGroupsJson> LIST_RESOURCE_GROUPS =
+      ApiRoute.get("/v1/resource-groups", ResourceGroupsJson.class);
+  public static final ApiRoute<NewResourceGroup, ResourceGroupCreated> CREATE_RESOURCE_GROUP =
+      ApiRoute.postOnce("/v1/resource-groups", ResourceGroupCreated.class);
+  public static final ApiRoute<Empty, Empty> DELETE_RESOURCE_GROUP =
+      ApiRoute.delete("/v1/resource-groups/:resourceGroupId", Empty.class);
+  public static final ApiRoute<AuditReader.Question, AuditReader.Found> LIST_AUDIT =
+      ApiRoute.get("/v1/audit", AuditReader.Found.class);
+  public static final ApiRoute<ListFilter, WebhooksJson> LIST_WEBHOOKS =
+      ApiRoute.get("/v1/webhooks", WebhooksJson.class);
+  public static final ApiRoute<NewWebhook, WebhookJson> ADD_WEBHOOK =
+      ApiRoute.postOnce("/v1/webhooks", WebhookJson.class);
+  public static final ApiRoute<Empty, Empty> TEST_WEBHOOK =
+      ApiRoute.postOnce("/v1/webhooks/:webhookId/test", Empty.class);
+  public static final ApiRoute<Empty, Empty> REMOVE_WEBHOOK =
+      ApiRoute.delete("/v1/webhooks/:webhookId", Empty.class);
+
+  public record NewWebhook(String url) {}
+
+  public record WebhooksJson(List<WebhookJson> webhooks) {}
+
+  public record WebhookJson(
+      String webhookId, String origin, int pendingEvents, Optional<String> failure) {}
+
+  public record AccountsJson(List<AccountJson> accounts) {}
+
+  public record AccountJson(
+      AccountId accountId,
+      Open<AccountRole> role,
+      Instant createdAt,
+      List<AccessKeyJson> accessKeys) {}
+
+  /**
+   * @param scope absent if the key has all rights of its account
+   * @param lastUsedAt up to an hour before the last use; absent if it was never used
+   * @param kafka true if the key has a certificate for Kafka
+   */
+  public record AccessKeyJson(
+      String accessKeyId,
+      boolean enabled,
+      Optional<AccessScopeJson> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description,
+      Optional<Instant> lastUsedAt,
+      Optional<Boolean> kafka) {}
+
+  /**
+   * @param allow by default, the key has all rights of its account
+   * @param regions limits allow to these regions
+   * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
+   * @param expiresInSeconds by default, the key does not expire
+   * @param description up to 64 characters, such as the name of the key's host
+   * @param kafka true for a Kafka producer: the key gets a certificate, and the account a topic
+   *     with its events. Excludes allow
+   */
+  public record AccessKeyRequest(
+      Optional<KeyPermission> allow,
+      Optional<List<RegionId>> regions,
+      Optional<List<String>> images,
+      Optional<Integer> expiresInSeconds,
+      Optional<String> description,
+      Optional<Boolean> kafka) {}
+
+  /**
+   * @param successor the key that replaces this one and inherits its holds. Without one, the key
+   *     counts as stolen: its checksums are forgotten, and retention keeps what its versions have
+   *     replaced
+   */
+  public record DisableRequest(Optional<String> successor) {}
+
+  /**
+   * @param imported the key's versions that are not withdrawn, the oldest of a name first
+   */
+  public record DisabledAccessKey(String accessKeyId, List<ImportedVersion> imported) {}
+
+  /**
+   * @param version as {@code web:7}
+   * @param repeats an older version with the same build, which a withdrawal would take along
+   */
+  public record ImportedVersion(String version, Instant importedAt, Optional<String> repeats) {}
+
+  /**
+   * @param accountId 1 to 40 lower-case letters, digits or inner hyphens
+   * @param role by default, OPERATOR
+   */
+  public record NewAccount(String accountId, Optional<AccountRole> role) {}
+
+  /**
+   * @param accessKeySecret returned only in this response
+   * @param login the address, the cluster's certificate and this key as one secret, for
+   *     SEALIFT_LOGIN; absent without the setting authority.join-url
+   * @param kafka only for a Kafka producer
+   */
+  public record NewAccessKey(
+      String accountId,
+      String accessKeyId,
+      String accessKeySecret,
+      Optional<String> login,
+      Optional<KafkaCredentials> kafka) {
+    @Override
+    public String toString() {
+      return "NewAccessKey[" + accessKeyId + "]";
+    }
+  }
+
+  /**
+   * All that a producer needs to connect to Kafka. It works while its access key does.
+   *
+   * @param eventTopics the topics that it may read; the first one has the account's events
+   * @param consumerGroups the groups that it may join
+   * @param authorities the certificates to trust, in PEM
+   * @param certificate in PEM
+   * @param privateKey in PEM and PKCS#8; returned only in this response
+   */
+  public record KafkaCredentials(
+      String bootstrapServers,
+      List<String> eventTopics,
+      List<String> consumerGroups,
+      String authorities,
+      String certificate,
+      String privateKey) {
+    @Override
+    public String toString() {
+      return "KafkaCredentials[" + bootstrapServers + "]";
+    }
+  }
+
+  /**
+   * @param endsAt the time after which the session cannot be renewed
+   * @param pageSecret only in the response to signing in; send it in the header {@code
+   *     x-sealift-console} with every request of the session
+   */
+  public record SessionJson(
+      AccountId accountId,
+      Open<AccountRole> role,
+      Optional<AccessScopeJson> scope,
+      Optional<Instant> keyExpiresAt,
+      Optional<Instant> endsAt,
+      Optional<String> pageSecret) {}
+
+  /**
+   * @param linkToken for the address {@code /console/#/link/TOKEN}
+   */
+  public record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "SignInLinkJson[" + expiresAt + "]";
+    }
+  }
+
+  /**
+   * @param validitySeconds 60 to 3600, by default 900
+   */
+  public record NewToken(Optional<Long> validitySeconds) {}
+
+  /**
+   * @param token send it in the header {@code authorization} after {@code Bearer}
+   */
+  public record TokenJson(String token, Instant expiresAt) {
+    @Override
+    public String toString() {
+      return "TokenJson[" + expiresAt + "]";
+    }
+  }
+
+  public record UsageListJson(List<StorageUsage> usage) {}
+
+  /**
+   * @param quotaBytes the most bytes that the account may store in the region; 0 allows no new data
+   */
+  public record QuotaRequest(long quotaBytes) {}
+
+  public record ResourceGroupsJson(List<ResourceGroupJson> resourceGroups) {}
+
+  public record ResourceGroupJson(String resourceGroupId, String name, Instant createdAt) {}
+
+  public record NewResourceGroup(String name, Optional<String> resourceGroupId) {}
+
+  public record ResourceGroupCreated(String resourceGroupId) {}
+
+  /**
+   * The storage of an account in a region.
+   *
+   * @param storedBytes the size of its snapshots' files, with the finished segments of running jobs
+   * @param quotaBytes absent if there is no limit
+   */
+  public record StorageUsage(
+      AccountId accountId, RegionId region, long storedBytes, Optional<Long> quotaBytes) {}
+
+  private AccountApi() {}
+}

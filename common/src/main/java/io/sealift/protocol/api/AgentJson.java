@@ -1,0 +1,23 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.Endpoint;
+import java.time.Instant;
+
+/** An agent as users see it: the data that it registered with, without its public keys. */
+public record AgentJson(
+    AgentId agentId,
+    RegionId region,
+    ProgramJson program,
+    Open<Endpoint> blockEndpoint,
+    Open<Endpoint> controlEndpoint,
+    String certificateSha256,
+    int slots,
+    int freeSlots,
+    long storeFreeBytes,
+    long storeTotalBytes,
+    String sealEngine,
+    long sealBytesPerSecond,
+    Instant at,
+    boolean alive) {}

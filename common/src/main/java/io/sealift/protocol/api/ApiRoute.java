@@ -1,0 +1,57 @@
+package io.sealift.protocol.api;
+
+/**
+ * An operation of the REST API. The coordinator serves it, and the command line calls it.
+ *
+ * @param <Q> the request: the body of a POST, and otherwise the query
+ * @param <A> the answer
+ * @param path a parameter starts with a colon
+ * @param repeatable whether a client may send the request again when it got no answer
+ */
+@SuppressWarnings("UnusedTypeParameter") // It lets a client send only the right request.
+public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolean repeatable) {
+  public static <Q, A> ApiRoute<Q, A> get(String path, Class<A> answer) {
+    return new ApiRoute<>("GET", path, answer, true);
+  }
+
+  /** A change that has no second effect, for example because of its request token. */
+  public static <Q, A> ApiRoute<Q, A> post(String path, Class<A> answer) {
+    return new ApiRoute<>("POST", path, answer, true);
+  }
+
+  public static <Q, A> ApiRoute<Q, A> postOnce(String path, Class<A> answer) {
+    return new ApiRoute<>("POST", path, answer, false);
+  }
+
+  /** A deletion that succeeds again when its object is gone. */
+  static <Q, A> ApiRoute<Q, A> repeatableDelete(String path, Class<A> answer) {
+    return new ApiRoute<>("DELETE", path, answer, true);
+  }
+
+  /** A deletion is not repeated, because a second try may find nothing. */
+  static <Q, A> ApiRoute<Q, A> delete(String path, Class<A> answer) {
+    return new ApiRoute<>("DELETE", path, answer, false);
+  }
+
+  /**
+   * Fills the parameters of the path, in their order.
+   *
+   * @throws IllegalArgumentException if an id could change the meaning of the path
+   */
+  public ApiRoute<Q, A> of(Object... ids) {
+    String filled = path;
+    for (Object id : ids) {
+      if (!filled.contains(":") || !id.toString().matches("[A-Za-z0-9_-]+")) {
+        throw new IllegalArgumentException("%s does not take the id \"%s\"".formatted(path, id));
+      }
+      filled = filled.replaceFirst(":\\w+", id.toString());
+    }
+    return new ApiRoute<>(method, filled, answer, repeatable);
+  }
+
+  /** The action's name in the audit log and in permissions, as {@code GET /v1/images}. */
+  @Override
+  public String toString() {
+    return method + " " + path;
+  }
+}

@@ -1,0 +1,126 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.RecoveryKeys;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The backups that the head office makes and keeps, and the recovery key. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class BackupApi {
+  public static final ApiRoute<Empty, BackupsJson> GET_BACKUPS =
+      ApiRoute.get("/v1/backups", BackupsJson.class);
+  public static final ApiRoute<Empty, Empty> CREATE_BACKUP =
+      ApiRoute.post("/v1/backups", Empty.class);
+  public static final ApiRoute<Empty, BackupFilesJson> LIST_BACKUP_FILES =
+      ApiRoute.get("/v1/backup-files", BackupFilesJson.class);
+  public static final ApiRoute<PieceQuery, BackupPieceJson> GET_BACKUP_FILE =
+      ApiRoute.get("/v1/backup-files/:id", BackupPieceJson.class);
+  public static final ApiRoute<NewRecoveryKey, Empty> SET_RECOVERY_KEY =
+      ApiRoute.post("/v1/recovery-key", Empty.class);
+  public static final ApiRoute<RecoveryKeyProof, Empty> NOTE_RECOVERY_KEY_CHECK =
+      ApiRoute.post("/v1/recovery-key/check", Empty.class);
+
+  /**
+   * @param recoveryKey its fingerprint; absent until there is one
+   * @param checkedAt when an administrator first opened the backups with that key
+   * @param running whether a backup that an administrator has asked for is still being made
+   * @param machines the head office, and then each region that has a key ring
+   */
+  public record BackupsJson(
+      Optional<String> recoveryKey,
+      Optional<Instant> checkedAt,
+      boolean running,
+      List<MachineBackupJson> machines) {}
+
+  /**
+   * @param region absent for the head office
+   * @param lastAt when its last complete backup was stored
+   * @param file that backup, on the coordinator's machine
+   * @param keptAt its places on other machines: regions, {@code head office}, or a directory
+   * @param reason why the state is not {@code SAFE}
+   */
+  public record MachineBackupJson(
+      Optional<RegionId> region,
+      Open<BackupState> state,
+      Optional<Instant> lastAt,
+      Optional<String> file,
+      List<String> keptAt,
+      Optional<String> reason) {
+    /** No region has this name, because of the space. */
+    public static final String HEAD_OFFICE = "head office";
+
+    public MachineBackupJson pending() {
+      return new MachineBackupJson(
+          region, Open.of(BackupState.PENDING), lastAt, file, keptAt, reason);
+    }
+
+    public String machine() {
+      return region.map(RegionId::value).orElse(HEAD_OFFICE);
+    }
+  }
+
+  /** How well a machine's last backup protects it. */
+  public enum BackupState {
+    /** It is current, and on another machine. */
+    SAFE,
+    /** The last changes are being saved or sent. */
+    PENDING,
+    /** It is current, but the cluster has no other machine. */
+    LOCAL,
+    /** It is current, but has not reached any of the other machines. */
+    UNSENT,
+    /** It is missing or old, or lacks changes. */
+    OUTDATED,
+    /** The last attempt to make or to keep a backup has failed. */
+    FAILED,
+    /** The site has pinned a recovery key that is not the cluster's. */
+    OTHER_KEY,
+    /** The cluster has no recovery key, so it makes no backups. */
+    OFF
+  }
+
+  /**
+   * @param recoveryKeys absent until the cluster has a recovery key
+   * @param files for each machine, the newest first
+   */
+  public record BackupFilesJson(Optional<RecoveryKeys> recoveryKeys, List<BackupFileJson> files) {}
+
+  /**
+   * @param region absent for the head office
+   * @param signer the public key that the cluster knows for the backup's maker
+   * @param inUse false for a key ring that the region has given up
+   */
+  public record BackupFileJson(
+      String backupId,
+      Optional<RegionId> region,
+      Instant storedAt,
+      long bytes,
+      String signer,
+      boolean inUse) {}
+
+  /**
+   * @param offset in bytes; by default 0
+   */
+  public record PieceQuery(Optional<Long> offset) {}
+
+  /**
+   * @param data up to 512 KiB of the encrypted file, in base64
+   */
+  public record BackupPieceJson(String data) {}
+
+  /**
+   * @param recoveryKeys the cluster's keys so far, and the new one
+   * @param signer the head office signs its backups with this key, which opens none
+   */
+  public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
+
+  /**
+   * @param proof a signature by the recovery key
+   */
+  public record RecoveryKeyProof(String proof) {}
+
+  private BackupApi() {}
+}

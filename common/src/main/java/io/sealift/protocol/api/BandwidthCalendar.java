@@ -1,0 +1,96 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How fast a region may receive from other regions. Rates are bytes per second, and 0 means off.
+ *
+ * @param maxBytesPerSecond outside the windows; absent for no limit
+ * @param windows of overlapping ones, the lowest rate counts
+ * @param zone the windows follow its clocks, as {@code Europe/Berlin}
+ */
+public record BandwidthCalendar(
+    Optional<Long> maxBytesPerSecond, List<RateWindow> windows, String zone) {
+  public static final BandwidthCalendar UNLIMITED =
+      new BandwidthCalendar(Optional.empty(), List.of(), "UTC");
+
+  /** More than one week, because a change to daylight saving time can skip a window once. */
+  private static final Duration SEARCHED = Duration.ofDays(15);
+
+  /** The rate for some hours of each week. */
+  public record RateWindow(WeeklyHours hours, long bytesPerSecond) {}
+
+  public BandwidthCalendar {
+    windows = List.copyOf(windows);
+  }
+
+  /** Empty for no limit. */
+  public Optional<Long> rateAt(Instant time) {
+    if (windows.isEmpty()) {
+      return maxBytesPerSecond;
+    }
+    LocalDateTime local = LocalDateTime.ofInstant(time, ZoneId.of(zone));
+    return windows.stream()
+        .filter(window -> window.hours().contains(local))
+        .map(RateWindow::bytesPerSecond)
+        .min(Comparator.naturalOrder())
+        .or(() -> maxBytesPerSecond);
+  }
+
+  public boolean isOffAt(Instant time) {
+    return rateAt(time).equals(Optional.of(0L));
+  }
+
+  /** Returns when the rate changes next. Empty if it never does. */
+  public Optional<Instant> nextChange(Instant now) {
+    ZoneId clocks = ZoneId.of(zone);
+    LocalDate today = LocalDate.ofInstant(now, clocks);
+    // When the clocks go back, a window can start or end twice. When they go forward, a start or
+    // end in the skipped hour takes effect at the jump.
+    Stream<Instant> edges =
+        today
+            .minusDays(1)
+            .datesUntil(today.plusDays(SEARCHED.toDays()))
+            .flatMap(
+                day ->
+                    windows.stream()
+                        .map(RateWindow::hours)
+                        .flatMap(hours -> Stream.of(hours.from(), hours.from() + hours.minutes()))
+                        .map(day.atStartOfDay()::plusMinutes))
+            .flatMap(edge -> clocks.getRules().getValidOffsets(edge).stream().map(edge::toInstant));
+    return Stream.concat(
+            edges,
+            Stream.ofNullable(clocks.getRules().nextTransition(now))
+                .map(ZoneOffsetTransition::getInstant))
+        .filter(now::isBefore)
+        .sorted()
+        .filter(edge -> !rateAt(edge).equals(rateAt(now)))
+        .findFirst();
+  }
+
+  /** Returns one line if the region receives nothing now. */
+  public Optional<String> whyOff(RegionId region, Instant now) {
+    if (!isOffAt(now)) {
+      return Optional.empty();
+    }
+    DateTimeFormatter format =
+        DateTimeFormatter.ofPattern("EEE HH:mm VV", Locale.ENGLISH).withZone(ZoneId.of(zone));
+    return Optional.of(
+        "region %s receives nothing until %s"
+            .formatted(
+                region,
+                nextChange(now).map(format::format).orElse("its bandwidth limit is changed")));
+  }
+}

@@ -1,0 +1,28 @@
+package io.sealift.protocol.api;
+
+import java.util.Optional;
+
+/**
+ * What the client's files say about the machine that starts from them. The coordinator reads no
+ * disk, so it checks nothing that is left out here.
+ *
+ * @param onlyFirmware the only firmware that can boot the system disk; absent if the disk boots
+ *     both ways, or is not understood
+ * @param bootsBothWays true if the system disk boots by BIOS and by UEFI
+ * @param ovaFirmware the firmware that an OVA states
+ * @param ovaIsWindows whether an OVA states Windows or Linux; absent for other systems
+ */
+public record BootFindings(
+    Optional<Firmware> onlyFirmware,
+    Optional<Boolean> bootsBothWays,
+    Optional<Firmware> ovaFirmware,
+    Optional<Boolean> ovaIsWindows) {
+  public static final BootFindings NONE =
+      new BootFindings(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  /** The boot modes that a file can show. */
+  public enum Firmware {
+    BIOS,
+    UEFI
+  }
+}

@@ -1,0 +1,58 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.digest.ImageDigest;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What makes two versions equal: their bytes, and the machine that starts from them. The same bytes
+ * for another kind of machine are another build.
+ */
+public record Build(
+    ImageDigest digest,
+    Optional<String> bootMode,
+    Optional<String> architecture,
+    Optional<String> platform) {
+
+  public static final String DEFAULT_BOOT_MODE = "BIOS";
+  public static final String DEFAULT_ARCHITECTURE = "x86_64";
+  public static final String DEFAULT_PLATFORM = "Others Linux";
+
+  /** A short form must begin a word, so that {@code darwin23} is none. */
+  private static final Pattern WINDOWS =
+      Pattern.compile("(?i)windows|(?<![a-z])(win[ _-]?\\d|w(in)?(xp|2k|vista))");
+
+  /** Whether a platform names Windows, in full or with a word of Proxmox such as {@code win11}. */
+  public static boolean isWindows(String platform) {
+    // Publishers sign the lower case, which some other letters share with ASCII.
+    return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
+  }
+
+  /** Whether two images have the same bytes for the same machine, however they state it. */
+  public boolean isSameAs(Build other) {
+    return normal().equals(other.normal());
+  }
+
+  /**
+   * Whether an import of this build would repeat an existing one. What the import leaves out makes
+   * no difference, so a job cannot pass a withdrawal by forgetting an option.
+   */
+  public boolean matches(Build existing) {
+    return existing.isSameAs(
+        new Build(
+            digest,
+            bootMode.or(existing::bootMode),
+            architecture.or(existing::architecture),
+            platform.or(existing::platform)));
+  }
+
+  /** Returns the form in which the same builds are equal. */
+  public Build normal() {
+    return new Build(
+        digest,
+        Optional.of(bootMode.orElse(DEFAULT_BOOT_MODE)),
+        Optional.of(architecture.orElse(DEFAULT_ARCHITECTURE)),
+        Optional.of(platform.orElse(DEFAULT_PLATFORM).toLowerCase(Locale.ROOT)));
+  }
+}

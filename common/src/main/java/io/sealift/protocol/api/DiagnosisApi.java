@@ -1,0 +1,70 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.Quotation;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The doctor's results and the logs of sites. A site's own texts are in quotation marks, because it
+ * may be hostile.
+ */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class DiagnosisApi {
+  public static final ApiRoute<Empty, RegionLogsJson> GET_REGION_LOGS =
+      ApiRoute.get("/v1/regions/:region/logs", RegionLogsJson.class);
+  public static final ApiRoute<Empty, Empty> REQUEST_REGION_LOGS =
+      ApiRoute.post("/v1/regions/:region/logs", Empty.class);
+
+  /**
+   * @param waiting whether a running agent has not answered the last request yet; for at most a
+   *     minute
+   * @param agents the last result of each agent, the newest first; at most 8
+   */
+  public record RegionLogsJson(RegionId region, boolean waiting, List<AgentLogJson> agents) {}
+
+  /**
+   * @param online whether the agent works for the cluster now
+   * @param answered whether this result answers the last request
+   * @param at when the result reached the head office
+   * @param absences the last five, the oldest first
+   * @param log the oldest line first
+   */
+  public record AgentLogJson(
+      AgentId agentId,
+      boolean online,
+      boolean answered,
+      Instant at,
+      List<CheckJson> checks,
+      List<AbsenceJson> absences,
+      List<String> log) {}
+
+  /**
+   * @param check what was checked, as one word
+   */
+  public record CheckJson(
+      String check, Open<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
+    /** Only a result of this machine may be shown without quotation marks. */
+    public static CheckJson of(CheckResult result, Function<Quotation, String> shown) {
+      return new CheckJson(
+          result.check(),
+          Open.of(result.verdict()),
+          shown.apply(result.text()),
+          result.remedy().map(shown));
+    }
+  }
+
+  /**
+   * @param from by the site's clock, to about two minutes
+   * @param reason the cause in words
+   */
+  public record AbsenceJson(
+      Open<AwayPeriod.Cause> cause, Instant from, Instant until, String reason) {}
+
+  private DiagnosisApi() {}
+}

@@ -1,0 +1,3 @@
+package io.sealift.protocol.api;
+
+public record Empty() {}

@@ -1,0 +1,42 @@
+package io.sealift.protocol.api;
+
+import java.util.Optional;
+
+/**
+ * The JSON body of an error.
+ *
+ * @param reason narrows some codes: AGENT_RUNS, NONCE_USED, OUT_OF_TIME, NO_SUCH_IMAGE,
+ *     NOT_IN_REGION, NOT_AT_HUB, VERSION_HAS_OTHER_KEY, COPY_RUNNING or IMPORT_RUNNING
+ * @param jobId the job that runs, with COPY_RUNNING and IMPORT_RUNNING
+ * @param field the field that causes the error, if it is one field
+ * @param text the reason in words, without the field and the remedy
+ * @param message one line: the field, the text and the remedy
+ * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
+ */
+public record ErrorJson(
+    Open<Refusal.Code> code,
+    Optional<String> reason,
+    Optional<String> jobId,
+    Optional<String> field,
+    Optional<String> text,
+    Optional<Remedy> remedy,
+    String message,
+    String requestId) {
+
+  public static ErrorJson of(Refusal refusal, String requestId) {
+    return new ErrorJson(
+        Open.of(refusal.code()),
+        refusal.reason().publishedName(),
+        refusal.details().stream()
+            .findFirst()
+            .filter(
+                id ->
+                    refusal.reason() == Reason.COPY_RUNNING
+                        || refusal.reason() == Reason.IMPORT_RUNNING),
+        Optional.of(refusal.field()).filter(field -> !field.isEmpty()),
+        Optional.of(refusal.text()),
+        refusal.remedy(),
+        refusal.message(),
+        requestId);
+  }
+}

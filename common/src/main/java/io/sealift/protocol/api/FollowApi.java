@@ -1,0 +1,85 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.message.Quotation;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The reports of hosts that follow an image. A name lists them. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class FollowApi {
+  public static final ApiRoute<HostReport, Empty> REPORT_HOST =
+      ApiRoute.post("/v1/names/hosts", Empty.class);
+  public static final ApiRoute<HostRemoval, Empty> REMOVE_HOST =
+      ApiRoute.post("/v1/names/hosts/remove", Empty.class);
+
+  /**
+   * The result of a pass. The cluster cannot check it.
+   *
+   * @param image as {@code web} or {@code ACCOUNT/web}
+   * @param host 1 to 64 letters, digits, dots, hyphens and underscores
+   * @param entry the template's name and its platform, as {@code web-incus}; like host
+   * @param hasTimer whether the host reports at least once an hour
+   * @param version that of the current template; absent if there is none
+   * @param error why the pass has failed; at most 1000 characters
+   * @param program the release of Sealift on the host
+   */
+  public record HostReport(
+      String image,
+      RegionId region,
+      String host,
+      String entry,
+      boolean hasTimer,
+      Optional<Integer> version,
+      Optional<String> error,
+      Optional<ProgramRelease> program) {
+    /** Returns the error for people at other machines. */
+    public Optional<String> quotedError() {
+      return error.map(text -> new Quotation(text).by("host " + host));
+    }
+  }
+
+  /**
+   * @param entry by default, all entries of the host for this image
+   */
+  public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {
+    /** Returns the command that forgets all entries of the host for this image. */
+    public Remedy remedy(String purpose) {
+      return Remedy.of(
+          purpose, "image follow", image, "--region", region, "--stop", "--host", host);
+    }
+  }
+
+  /**
+   * A host's last report, compared with the versions of its image.
+   *
+   * @param error quotes the host
+   */
+  public record FollowerJson(
+      RegionId region,
+      String host,
+      String entry,
+      Open<FollowerState> state,
+      Optional<Integer> version,
+      Optional<String> error,
+      Instant reportedAt,
+      Optional<ProgramJson> program) {}
+
+  /** Whether a host is up to date, and why not. */
+  public enum FollowerState {
+    CURRENT,
+    /** It cannot get the latest version, because its region lacks it. */
+    WAITING,
+    /** Its region's latest version is another one. */
+    BEHIND,
+    /** Its version is withdrawn. */
+    WITHDRAWN,
+    /** It has a timer, but has not reported for three hours. */
+    SILENT,
+    /** Its site is offline, so it may have taken another version since {@code reportedAt}. */
+    UNKNOWN
+  }
+
+  private FollowApi() {}
+}

@@ -1,0 +1,53 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The parts of a name as users write it: {@code [ACCOUNT/]NAME}, and then {@code :latest}, {@code
+ * :7}, {@code @DIGEST} or nothing. No image has {@code @} or {@code /} in its name.
+ *
+ * @param version what follows the colon
+ * @param digest what follows the {@code @}; it may be malformed
+ */
+public record ImageName(
+    Optional<String> account, String name, Optional<String> version, Optional<String> digest) {
+  private static final Pattern FORM =
+      Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest)|@([^/]*))?");
+
+  /** Returns empty if the text cannot be a name. */
+  public static Optional<ImageName> parse(String text) {
+    return Optional.of(FORM.matcher(text))
+        .filter(Matcher::matches)
+        .map(
+            parts ->
+                new ImageName(
+                    Optional.ofNullable(parts.group(1)),
+                    parts.group(2),
+                    Optional.ofNullable(parts.group(3)),
+                    Optional.ofNullable(parts.group(4))));
+  }
+
+  /**
+   * Whether the names of an access key's scope include a name. A name without an account matches
+   * only the holder's own images.
+   *
+   * @param scope empty for all names
+   */
+  public static boolean isInScope(
+      List<String> scope, AccountId holder, AccountId owner, String name) {
+    return scope.isEmpty()
+        || scope.contains(owner + "/" + name)
+        || (owner.equals(holder) && scope.contains(name));
+  }
+
+  /** Whether the text names one version, and not all versions of a name. */
+  public static boolean hasVersion(String text) {
+    return parse(text)
+        .filter(parts -> parts.version.isPresent() || parts.digest.isPresent())
+        .isPresent();
+  }
+}

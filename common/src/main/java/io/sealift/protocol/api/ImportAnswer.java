@@ -1,0 +1,74 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the coordinator has decided about an import. A later release may add outcomes, so the
+ * present fields tell a client what to do: upload with a {@code transfer}, or else follow a {@code
+ * jobId}.
+ *
+ * @param version absent with {@code DISKS_NEEDED}, and in a check that finds a new version
+ * @param imageId the version's image in the import's region; absent with {@code DISKS_NEEDED}, and
+ *     in a check
+ * @param jobId the job to upload to, or the copy to follow; absent if there is nothing to do, and
+ *     in a check
+ * @param transfer how to send the blocks: {@code auto}, {@code plain}, {@code compact} or {@code
+ *     full}; absent if there is nothing to upload
+ * @param notices lines for people, about a decision that may surprise them
+ * @param unfinished the other imports of this name that have not ended in this region, the newest
+ *     first
+ * @param toSign only in a check that knows the disks
+ */
+@RecordBuilder
+public record ImportAnswer(
+    Open<Outcome> outcome,
+    String name,
+    Optional<Integer> version,
+    Optional<ImageId> imageId,
+    Optional<CopyJobId> jobId,
+    Optional<String> transfer,
+    List<String> notices,
+    List<UnfinishedImport> unfinished,
+    Optional<ToSign> toSign)
+    implements ImportAnswerBuilder.With {
+
+  public ImportAnswer {
+    notices = List.copyOf(notices);
+
+    unfinished = List.copyOf(unfinished);
+  }
+
+  /** What the import is, and so what its client does next. */
+  public enum Outcome {
+    /** The disks become a new version. Upload them. */
+    NEW_VERSION,
+    /** An import of these disks is unfinished. Upload the segments that it lacks. */
+    CONTINUES,
+    /**
+     * Only other regions have this version. Upload the disks, so that they need not cross the link.
+     */
+    FILLS,
+    /** The region has this version. Nothing is to be done. */
+    UP_TO_DATE,
+    /** A copy brings this version from another region. Follow its job. */
+    COPIES,
+    /** The request has no disks, and its file is not known. Read the file, and ask again. */
+    DISKS_NEEDED
+  }
+
+  /**
+   * The version that the import would be now.
+   *
+   * @param build with the boot facts that the version has or inherits
+   * @param signers the fingerprints of the keys that have signed it already
+   */
+  public record ToSign(AccountId owner, int version, Build build, List<String> signers) {}
+
+  /** An import that runs, or that its client has given up. */
+  public record UnfinishedImport(int version, CopyJobId jobId) {}
+}

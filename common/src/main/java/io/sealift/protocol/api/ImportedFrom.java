@@ -1,0 +1,20 @@
+package io.sealift.protocol.api;
+
+import java.util.Optional;
+
+/**
+ * The file that a version was imported from, as the client reported it. Only the owner sees it.
+ *
+ * @param address its URL without credentials and query; empty for a local file
+ * @param checksum {@code sha256:} or {@code sha512:}, and hexadecimal digits in lower case; empty
+ *     if the file was not checked
+ * @param readAs the client's options that decided which disks the file gave, if there were any
+ */
+public record ImportedFrom(
+    Optional<String> address, Optional<String> checksum, Optional<String> readAs) {
+
+  /** For a request that must be judged by its disks, and not by the file that they come from. */
+  public ImportedFrom withoutChecksum() {
+    return new ImportedFrom(address, Optional.empty(), readAs);
+  }
+}

@@ -1,0 +1,42 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A job as users see it. The targets are in the order of the request.
+ *
+ * @param paused true if the job is running, but all its unfinished targets are paused
+ * @param restartable true for a rule's cancelled copy, which a retry starts again as a new job
+ * @param name the image's name; absent for images without one, and for copies of snapshots
+ * @param digest that of its image; absent if the job has made none, or that was deleted
+ * @param priority 0 to 9; higher runs first
+ * @param archived true if the job ended long ago, so that it cannot be retried
+ */
+@RecordBuilder
+public record JobJson(
+    CopyJobId jobId,
+    AccountId account,
+    Open<JobKind> kind,
+    Open<JobState> state,
+    Optional<Boolean> paused,
+    Optional<Boolean> restartable,
+    Optional<String> name,
+    Optional<Integer> version,
+    Optional<ImageDigest> digest,
+    Optional<RegionId> sourceRegion,
+    Optional<ImageId> sourceImageId,
+    int priority,
+    Optional<Long> maxBytesPerSecond,
+    Instant createdAt,
+    Optional<Instant> finishedAt,
+    Optional<Boolean> archived,
+    List<TargetJson> targets)
+    implements JobJsonBuilder.With {}

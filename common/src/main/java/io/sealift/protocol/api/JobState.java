@@ -1,0 +1,10 @@
+package io.sealift.protocol.api;
+
+/** All states except {@code RUNNING} are final, unless the user retries the job. */
+public enum JobState {
+  RUNNING,
+  SUCCEEDED,
+  PARTIALLY_SUCCEEDED,
+  FAILED,
+  CANCELLED
+}

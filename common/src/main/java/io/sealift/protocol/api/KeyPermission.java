@@ -1,0 +1,11 @@
+package io.sealift.protocol.api;
+
+/**
+ * {@code PULL} lists, shows and reads images. {@code PUSH} also imports new versions. {@code SEED}
+ * only fills an existing version in a region, and reads no image.
+ */
+public enum KeyPermission {
+  PULL,
+  PUSH,
+  SEED
+}

@@ -1,0 +1,96 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The versions of one name. Only the owner sees the rule and the shares.
+ *
+ * @param latest the version that the bare name means; absent if none is released
+ * @param versions the newest first
+ * @param hosts the account's hosts that follow the name; absent if there are none
+ */
+@RecordBuilder
+public record NameJson(
+    String name,
+    AccountId owner,
+    Optional<Integer> latest,
+    int versionCount,
+    Optional<Rule> rule,
+    List<ShareJson> shares,
+    List<VersionJson> versions,
+    Optional<List<FollowApi.FollowerJson>> hosts)
+    implements NameJsonBuilder.With {
+
+  /**
+   * A replication rule.
+   *
+   * @param allRegions whether it also covers regions that are added later
+   * @param keep how many released versions stay; absent if nothing is deleted
+   * @param keepIn the regions that keep another number
+   * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
+   * @param graceSeconds the time from the expiry of a version to its deletion
+   * @param manual whether a complete version waits for its release
+   * @param transfer {@code plain}, {@code compact} or {@code full}; absent if the cluster's
+   *     settings decide
+   * @param held whether releases and retention wait for the confirmation of a restore
+   * @param trust the keys of which one must have signed a version; absent if none must
+   * @param excluded the regions that were taken out of a rule for all regions; absent if none
+   */
+  public record Rule(
+      boolean allRegions,
+      List<RuleRegion> regions,
+      Optional<Integer> keep,
+      Map<String, Integer> keepIn,
+      Optional<Long> maxWaitSeconds,
+      long graceSeconds,
+      boolean manual,
+      Optional<String> transfer,
+      boolean held,
+      Optional<List<TrustedKey>> trust,
+      Optional<List<RegionId>> excluded) {
+    public static final long USUAL_WAIT_SECONDS = 24 * 3600;
+  }
+
+  /**
+   * A region of a rule.
+   *
+   * @param keyId absent for the default key
+   * @param optional whether a release does not wait for it
+   * @param leftOut whether it, or its hub, has never joined, or has been absent for longer than
+   *     releases wait
+   * @param versionsBehind how many released or waiting versions are newer than its newest one
+   */
+  public record RuleRegion(
+      RegionId region,
+      Optional<Open<KeyReference>> keyId,
+      String keyName,
+      boolean optional,
+      boolean leftOut,
+      int versionsBehind) {}
+
+  /**
+   * A public SSH key of a rule.
+   *
+   * @param fingerprint as {@code ssh-keygen -l} prints it
+   * @param key its type and its base64
+   * @param name its comment
+   */
+  public record TrustedKey(String fingerprint, String key, Optional<String> name) {}
+
+  /** Returns the name with each of its remedies changed. */
+  public NameJson mapRemedies(UnaryOperator<Remedy> change) {
+    UnaryOperator<VersionJson.VersionCopy> ofCopy =
+        copy -> copy.withRemedy(copy.remedy().map(change));
+    return withVersions(
+        versions.stream()
+            .map(each -> each.withRegions(each.regions().stream().map(ofCopy).toList()))
+            .toList());
+  }
+}

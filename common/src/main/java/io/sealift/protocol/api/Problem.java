@@ -1,0 +1,85 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Something that is wrong in the cluster now. Its code and its subject identify it while it lasts.
+ *
+ * @param code such as {@code RULE_STUCK}; later releases add codes
+ * @param subject the affected object, such as the region {@code south} or the rule {@code acme/web}
+ * @param message what is wrong, without a time or a full stop, as {@code shop is offline}
+ * @param detail further sentences for people
+ * @param until when the wait that the message names will end
+ * @param since when it began; if the cluster has no record of that, when this coordinator first saw
+ *     it
+ * @param region the affected region, if there is only one
+ * @param image the name of the affected images; {@code ACCOUNT/NAME} for those of another account
+ * @param consequences what else is wrong because of it; these are not listed as problems
+ */
+@RecordBuilder
+public record Problem(
+    String code,
+    String subject,
+    Open<Severity> severity,
+    String message,
+    Optional<String> detail,
+    Instant since,
+    Optional<Instant> until,
+    Optional<Remedy> remedy,
+    Optional<RegionId> region,
+    Optional<String> image,
+    List<Consequence> consequences)
+    implements ProblemBuilder.With {
+
+  /** With {@code Problem: } and a time of 16 characters, {@link #firstLine} then has 80. */
+  public static final int MAX_MESSAGE = 47;
+
+  /** Returns a line such as {@code Problem: shop is offline since 08:50}. */
+  public String firstLine(Function<Instant, String> times) {
+    return "%s: %s since %s."
+        .formatted(needsPerson() ? "Problem" : "Warning", message, times.apply(since));
+  }
+
+  /** Returns the sentences after the first line, if there are any. */
+  public Optional<String> explanation(Function<Instant, String> times) {
+    Optional<String> wait = until.map(end -> "It waits until " + times.apply(end) + ".");
+    return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
+  }
+
+  /** A severity of a later release counts as urgent, so that it is not overlooked. */
+  public boolean needsPerson() {
+    return !severity.is(Severity.WARNING);
+  }
+
+  /** Something that is wrong because of a problem. Its fields mean the same as a problem's. */
+  @RecordBuilder
+  public record Consequence(
+      String code,
+      String subject,
+      String message,
+      Optional<String> detail,
+      Optional<Instant> until,
+      Optional<Remedy> remedy,
+      Optional<RegionId> region,
+      Optional<String> image)
+      implements ProblemConsequenceBuilder.With {
+    /** Returns a line such as {@code web:3 waits for it until tomorrow 08:50}. */
+    public String line(Function<Instant, String> times) {
+      return message + until.map(end -> " until " + times.apply(end)).orElse("") + ".";
+    }
+  }
+
+  /** How urgent a problem is. */
+  public enum Severity {
+    /** It does not end unless a person acts. */
+    NEEDS_PERSON,
+    /** It is only a risk, or it ends by itself. */
+    WARNING
+  }
+}

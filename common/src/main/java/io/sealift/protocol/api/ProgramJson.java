@@ -1,0 +1,42 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.release.ProgramRelease;
+
+/**
+ * The release of Sealift that a machine runs, as the machine has last reported it.
+ *
+ * @param version such as {@code 0.1.0}
+ * @param date the day of the release, as {@code 2027-01-01}
+ * @param age compared with the head office's release
+ */
+public record ProgramJson(String version, String date, Open<ProgramAge> age) {
+  /** How a release relates to that of the head office. */
+  public enum ProgramAge {
+    SAME,
+    /** It is at most twelve months behind, which is supported. */
+    OLDER,
+    /** It is more than twelve months behind. */
+    TOO_OLD,
+    /** It was upgraded before the head office. */
+    NEWER
+  }
+
+  /** Compares a release with this program, which must be the head office. */
+  public static ProgramJson of(ProgramRelease program) {
+    return new ProgramJson(
+        program.version().text(), program.date().toString(), Open.of(ageOf(program)));
+  }
+
+  private static ProgramAge ageOf(ProgramRelease program) {
+    ProgramRelease own = ProgramRelease.CURRENT;
+    if (own.version().isNewerThan(program.version())) {
+      return program.isTooOldFor(own) ? ProgramAge.TOO_OLD : ProgramAge.OLDER;
+    }
+    return program.version().isNewerThan(own.version()) ? ProgramAge.NEWER : ProgramAge.SAME;
+  }
+
+  /** As {@code 0.1.0} or {@code 0.1.0 (too old)}. */
+  public String words() {
+    return version + (age.is(ProgramAge.TOO_OLD) ? " (too old)" : "");
+  }
+}

@@ -1,0 +1,95 @@
+package io.sealift.protocol.api;
+
+import io.sealift.protocol.message.ForeignText;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Why a request is refused. Each interface maps it to its own errors.
+ *
+ * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
+ * @param details the values in the text of the reason, in order
+ */
+public record Refusal(Reason reason, String field, List<String> details, Optional<Remedy> remedy) {
+  public Refusal {
+    details = details.stream().map(ForeignText::of).toList();
+  }
+
+  /** The kind of refusal, for programs. */
+  public enum Code {
+    /** A field is malformed or out of range. */
+    INVALID,
+    /** The sender is unknown, or the signature is wrong. */
+    UNAUTHENTICATED,
+    /** The access key is right, but waits for the confirmation of a restore. */
+    SUSPENDED,
+    /** A limit or a rule forbids the request. */
+    FORBIDDEN,
+    /** The object does not exist, or it belongs to another account. */
+    NOT_FOUND,
+    METHOD_NOT_ALLOWED,
+    /** The state of the object does not allow the request. */
+    CONFLICT,
+    /** The request token was used before with other parameters. */
+    TOKEN_REUSED,
+    /** The body has no length. */
+    LENGTH_REQUIRED,
+    /** The body is too long, or the request takes none. */
+    TOO_LARGE,
+    /** The body is not JSON in UTF-8, or it is compressed. */
+    UNSUPPORTED_MEDIA_TYPE,
+    /** Too many requests of one access key, or too many unauthenticated ones from one address. */
+    TOO_MANY_REQUESTS,
+    /** The disk is almost full. */
+    NO_SPACE,
+    /** The data does not fit into the account's quota in the region. */
+    QUOTA_EXCEEDED,
+    /** The cluster cannot do it now. The sender may repeat the request. */
+    UNAVAILABLE,
+    /** A defect, or a result that is too large for Kafka. */
+    INTERNAL;
+
+    /** The status of an HTTP response. */
+    public int status() {
+      return switch (this) {
+        case INVALID -> 400;
+        case UNAUTHENTICATED, SUSPENDED -> 401;
+        case FORBIDDEN, QUOTA_EXCEEDED -> 403;
+        case NOT_FOUND -> 404;
+        case METHOD_NOT_ALLOWED -> 405;
+        case CONFLICT, TOKEN_REUSED -> 409;
+        case LENGTH_REQUIRED -> 411;
+        case TOO_LARGE -> 413;
+        case UNSUPPORTED_MEDIA_TYPE -> 415;
+        case TOO_MANY_REQUESTS -> 429;
+        case INTERNAL -> 500;
+        case UNAVAILABLE -> 503;
+        case NO_SPACE -> 507;
+      };
+    }
+  }
+
+  public static Refusal of(Reason reason, String field, Object... details) {
+    return new Refusal(
+        reason, field, List.of(details).stream().map(String::valueOf).toList(), Optional.empty());
+  }
+
+  public Refusal with(Remedy command) {
+    return new Refusal(reason, field, details, Optional.of(command));
+  }
+
+  public Code code() {
+    return reason.code();
+  }
+
+  /** Returns the text without the field and the remedy. */
+  public String text() {
+    return reason.text().formatted(details.toArray());
+  }
+
+  /** Returns one line for people: the field, the text and the remedy. */
+  public String message() {
+    String line = field.isEmpty() ? text() : field + ": " + text();
+    return remedy.map(command -> command.after(line)).orElse(line);
+  }
+}

@@ -1,0 +1,57 @@
+package io.sealift.protocol.api;
+
+/** Refuses a request. A refused request changes nothing. */
+public class RefusedException extends RuntimeException {
+  private final transient Refusal refusal;
+
+  public RefusedException(Refusal refusal) {
+    // A refusal is a normal response, so it needs no stack trace.
+    super(refusal.message(), null, false, false);
+    this.refusal = refusal;
+  }
+
+  /**
+   * Refuses a request.
+   *
+   * @param field the field that causes the refusal; may be empty
+   * @param details the values in the text of the reason, in order
+   */
+  public RefusedException(Reason reason, String field, Object... details) {
+    this(Refusal.of(reason, field, details));
+  }
+
+  public static RefusedException invalid(String field, String text) {
+    return new RefusedException(Reason.INVALID, field, text);
+  }
+
+  public static RefusedException notFound(String field, String text) {
+    return new RefusedException(Reason.NOT_FOUND, field, text);
+  }
+
+  public static RefusedException conflict(String field, String text) {
+    return new RefusedException(Reason.CONFLICT, field, text);
+  }
+
+  /** The caller lacks a right. */
+  public static RefusedException notPermitted(String field, String text) {
+    return new RefusedException(Reason.NOT_PERMITTED, field, text);
+  }
+
+  /** A limit or a rule forbids the request for every caller. */
+  public static RefusedException forbidden(String field, String text) {
+    return new RefusedException(Reason.FORBIDDEN, field, text);
+  }
+
+  public static RefusedException unavailable(String field, String text) {
+    return new RefusedException(Reason.UNAVAILABLE, field, text);
+  }
+
+  /** Returns the same refusal with a {@link Remedy}. A text never contains a command itself. */
+  public final RefusedException remedy(String purpose, String command, Object... arguments) {
+    return new RefusedException(refusal.with(Remedy.of(purpose, command, arguments)));
+  }
+
+  public final Refusal refusal() {
+    return refusal;
+  }
+}

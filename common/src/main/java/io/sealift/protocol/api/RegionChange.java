@@ -1,0 +1,30 @@
+package io.sealift.protocol.api;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * New settings of a region. Absent values remain unchanged.
+ *
+ * @param via the hub from which the region fetches, or "none"
+ * @param maxBytesPerSecond what the region may receive outside the windows: 0 for nothing, or at
+ *     least 65536
+ * @param unlimited true removes that limit
+ * @param windows replace all windows; at most 50
+ * @param zone the time zone of the windows
+ * @param scrubEverySeconds 0 to 31622400 seconds between the starts of two checks; 0 turns them off
+ * @param scrubBytesPerSecond the limit for reading; at least 1048576
+ * @param maxOfflineSeconds 60 to 31622400 seconds that the site serves its hosts without a
+ *     coordinator; 0 removes the limit
+ */
+@RecordBuilder
+public record RegionChange(
+    Optional<String> via,
+    Optional<Long> maxBytesPerSecond,
+    Optional<Boolean> unlimited,
+    Optional<List<BandwidthCalendar.RateWindow>> windows,
+    Optional<String> zone,
+    Optional<Long> scrubEverySeconds,
+    Optional<Long> scrubBytesPerSecond,
+    Optional<Long> maxOfflineSeconds) {}

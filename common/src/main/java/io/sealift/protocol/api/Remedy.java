@@ -1,0 +1,70 @@
+package io.sealift.protocol.api;
+
+import io.sealift.protocol.message.ForeignText;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A command that solves a problem or shows its cause. A client adds the name of the program, and
+ * quotes the arguments for its shell.
+ *
+ * @param purpose the words before the command, such as {@code to see why}
+ * @param command such as {@code image list}
+ * @param arguments not quoted; the user replaces a word in capitals, such as {@code FILE}
+ */
+public record Remedy(String purpose, String command, List<String> arguments) {
+  /** The option with which an administrator acts for another account. */
+  public static final String ACCOUNT = "--account";
+
+  /**
+   * A regular expression for the commands that only an image's owner runs. It lacks {@code copy}
+   * and {@code follow}, because other accounts run them on a shared image.
+   */
+  public static final String OWNERS_COMMANDS =
+      "image (replicate|rollback|withdraw|release|pin|unpin|verify|repair|delete)";
+
+  private static final Pattern TAKES_ACCOUNT =
+      Pattern.compile(
+          String.join(
+              "|",
+              OWNERS_COMMANDS,
+              "image (list|show|copy|follow)",
+              "key (list|show|enable|cancel-deletion)",
+              "(job|operation) [a-z]+"));
+
+  public Remedy {
+    arguments = arguments.stream().map(ForeignText::of).toList();
+  }
+
+  public static Remedy of(String purpose, String command, Object... arguments) {
+    return new Remedy(purpose, command, Stream.of(arguments).map(String::valueOf).toList());
+  }
+
+  /** Proposes {@code restore}, with the arguments that it always needs. */
+  public static Remedy restore(String purpose, String... options) {
+    Stream<String> needed = Stream.of("FILE", "--recovery-key", "KEYFILE");
+    return new Remedy(purpose, "restore", Stream.concat(needed, Stream.of(options)).toList());
+  }
+
+  /** Whether a command, such as {@code image repair}, takes {@link #ACCOUNT}. */
+  public static boolean takesAccount(String command) {
+    return TAKES_ACCOUNT.matcher(command).matches();
+  }
+
+  /** Returns this remedy for an administrator, who acts for the owner's account. */
+  public Remedy forAccount(Object owner) {
+    if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
+      return this;
+    }
+    return of(
+        purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
+  }
+
+  /** Returns a sentence that ends with this remedy, for readers that take only text. */
+  public String after(String text) {
+    return "%s; %s: sealift %s %s"
+        .formatted(text, purpose, command, String.join(" ", arguments))
+        .stripTrailing();
+  }
+}

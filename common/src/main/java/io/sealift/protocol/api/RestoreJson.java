@@ -1,0 +1,92 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The steps that remain after the restore of a backup. After these steps, only the comparisons
+ * stay, until their operations move to the archive.
+ *
+ * @param restoredAt absent if no restore is unfinished
+ * @param loss how the head office has noticed that it has lost decisions; absent after the restore
+ *     of a backup
+ * @param confirmed false while access keys and shares are suspended, and rules are held
+ * @param accessKeys the suspended access keys
+ * @param shares the suspended shares
+ * @param suspendedRegions added regions that may have been removed after the backup; {@code
+ *     region:NAME} names one
+ * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
+ * @param recovered the revocations that the head office had lost, and that sites have proved
+ * @param doubtful the suspended rights, and the rules as {@code OWNER/NAME}, for which such a proof
+ *     may be missing: a site has not reported, or has not kept the revocations
+ */
+public record RestoreJson(
+    Optional<Instant> restoredAt,
+    Optional<String> loss,
+    boolean confirmed,
+    List<RegionComparison> regions,
+    List<SuspendedAccessKey> accessKeys,
+    List<SuspendedShare> shares,
+    List<RegionId> suspendedRegions,
+    List<HeldRule> rules,
+    List<OperationJson> keyChanges,
+    Optional<List<RecoveredRevocation>> recovered,
+    Optional<List<String>> doubtful) {
+  /**
+   * Something that stays disabled or withdrawn, although the backup allows it.
+   *
+   * @param kind {@code access key}, {@code share} or {@code version}
+   */
+  public record RecoveredRevocation(String kind, String name, RegionId provedBy) {}
+
+  /**
+   * A replication rule that releases and deletes nothing until the confirmation.
+   *
+   * @param waiting the versions that it may release then
+   * @param expiring the versions that it deletes after these releases and its grace period
+   */
+  public record HeldRule(
+      AccountId owner,
+      String name,
+      Optional<Integer> latest,
+      List<Integer> waiting,
+      Optional<Integer> keep,
+      List<Integer> expiring) {}
+
+  /**
+   * The comparison of a region with its store and key ring.
+   *
+   * @param compared false while the region's jobs and deletions wait
+   * @param operation absent until the region has had an agent
+   */
+  public record RegionComparison(
+      RegionId region, boolean compared, Optional<OperationJson> operation) {}
+
+  /** An access key that was enabled in the backup. */
+  public record SuspendedAccessKey(
+      String accessKeyId,
+      AccountId accountId,
+      Open<AccountRole> role,
+      Optional<AccessScopeJson> scope,
+      Optional<Instant> expiresAt,
+      Optional<String> description) {}
+
+  /**
+   * A share in the backup.
+   *
+   * @param share its name in a confirmation: {@code IMAGE:ACCOUNT}
+   * @param name the name of the image, or a version as {@code web:7}
+   * @param region absent for a share of a name or a version
+   */
+  public record SuspendedShare(
+      String share,
+      Optional<ImageId> imageId,
+      String name,
+      Optional<RegionId> region,
+      AccountId owner,
+      AccountId sharedWith) {}
+}

@@ -1,0 +1,35 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.OtherAddresses;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a host saves, so that it can use its site without a coordinator.
+ *
+ * @param session the caller, as {@code GET /v1/session} describes it
+ * @param signingKeys the coordinators' Ed25519 keys, which sign each image in a site's view
+ * @param sites the regions in the caller's scope
+ */
+public record SitesJson(
+    AccountApi.SessionJson session, List<String> signingKeys, List<SiteJson> sites) {
+  /**
+   * A region's agents, and whether they know all that concerns them.
+   *
+   * @param agents the running ones first, and then those that may serve without the head office
+   * @param behind why the site may still serve an older view: its hosts do not get new releases,
+   *     and keep withdrawn rights. Absent if it has applied all changes
+   */
+  public record SiteJson(RegionId region, List<SiteAgentJson> agents, Optional<String> behind) {}
+
+  /**
+   * An agent that answers hosts.
+   *
+   * @param endpoint its control port
+   * @param publicKey Ed25519; it signs the agent's certificate, and lasts across restarts
+   */
+  public record SiteAgentJson(
+      Endpoint endpoint, String publicKey, Optional<OtherAddresses> others) {}
+}

@@ -1,0 +1,56 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A snapshot as users see it. Snapshots with the region's default key show no key.
+ *
+ * @param statusReason why a finished snapshot cannot be used
+ * @param storedBytes the size of its files, which are compressed
+ * @param digest names its plain bytes. Until its import has ended, only the importer claims it
+ * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
+ * @param imageIds the images that use the snapshot
+ */
+public record SnapshotJson(
+    SnapshotId snapshotId,
+    RegionId region,
+    String name,
+    Open<Status> status,
+    Optional<String> statusReason,
+    long sizeBytes,
+    long storedBytes,
+    DiskDigest digest,
+    String keyName,
+    Optional<Open<KeyReference>> keyId,
+    Optional<RegionId> sourceRegion,
+    Optional<SnapshotId> sourceSnapshotId,
+    Optional<String> description,
+    Optional<Integer> retentionDays,
+    List<ImageId> imageIds,
+    CopyJobId jobId,
+    Instant createdAt) {
+
+  /** Whether the snapshot can be used. */
+  public enum Status {
+    CREATING,
+    AVAILABLE,
+    /** The region's agents cannot find their store. */
+    UNREACHABLE,
+    /** The snapshot's key is disabled or scheduled for deletion. */
+    KEY_DISABLED,
+    /** The region's key ring is missing, or lacks the snapshot's key. */
+    KEY_MISSING,
+    /** A file of the snapshot is missing or was altered. */
+    DAMAGED,
+    /** The region's store does not have the snapshot, or its key was given up. */
+    LOST;
+  }
+}

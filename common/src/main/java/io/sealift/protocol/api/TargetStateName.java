@@ -1,0 +1,21 @@
+package io.sealift.protocol.api;
+
+import io.sealift.protocol.message.StrictJson;
+import java.util.Locale;
+
+/** The names of target states for users and gauges. */
+public enum TargetStateName {
+  WAITING,
+  PREFLIGHT,
+  CREATING,
+  COMMITTING,
+  PAUSED,
+  AVAILABLE,
+  CREATE_FAILED,
+  CANCELLED;
+
+  /** Returns the name for a class of the journal's target states. */
+  public static TargetStateName of(Class<?> typeOfState) {
+    return valueOf(StrictJson.nameOf(typeOfState).toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+}

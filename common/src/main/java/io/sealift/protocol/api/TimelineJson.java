@@ -1,0 +1,33 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.CopyJobId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.StageTimes;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The history of a job's targets, in the order of the request. */
+public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
+
+  /**
+   * The history of one target.
+   *
+   * @param states all states of the target, the current one last
+   * @param times how long its segments spent in each stage, as far as this coordinator remembers
+   * @param rates absent if this coordinator does not remember them
+   */
+  public record TargetTimeline(
+      RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
+
+  /** A state, and when it started. */
+  public record Step(Open<TargetStateName> state, Instant at, Optional<Open<FailureCode>> code) {}
+
+  /**
+   * Plain bytes that were copied in each step of time.
+   *
+   * @param since start of the first step
+   */
+  public record Rates(Instant since, long stepSeconds, List<Long> bytes) {}
+}

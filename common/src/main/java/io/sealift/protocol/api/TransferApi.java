@@ -1,0 +1,87 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.OtherAddresses;
+import io.sealift.protocol.message.SegmentFileName;
+import java.util.List;
+import java.util.Optional;
+
+/** Imports, and the tickets for uploads and downloads. */
+public final class TransferApi {
+  public static final ApiRoute<ImportRequest, ImportAnswer> CREATE_IMPORT =
+      ApiRoute.post("/v1/imports", ImportAnswer.class);
+  public static final ApiRoute<ImportRequest, ImportAnswer> CHECK_IMPORT =
+      ApiRoute.post("/v1/imports/check", ImportAnswer.class);
+  public static final ApiRoute<Empty, UploadJson> UPLOAD_IMPORT =
+      ApiRoute.post("/v1/imports/:jobId/upload", UploadJson.class);
+  public static final ApiRoute<UploadComplete, Empty> COMPLETE_IMPORT =
+      ApiRoute.post("/v1/imports/:jobId/complete", Empty.class);
+  public static final ApiRoute<Empty, DownloadJson> DOWNLOAD_IMAGE =
+      ApiRoute.post("/v1/images/:imageId/download", DownloadJson.class);
+
+  public static final ApiRoute<Empty, DownloadJson> READ_IMAGE =
+      ApiRoute.post("/v1/images/:imageId/read", DownloadJson.class);
+  public static final ApiRoute<MismatchReport, Empty> REPORT_MISMATCH =
+      ApiRoute.post("/v1/images/:imageId/mismatch", Empty.class);
+
+  public record UploadComplete(List<UploadedDisk> disks) {}
+
+  /**
+   * A reader received bytes that do not match the digest.
+   *
+   * @param snapshotId the disk as the download named it
+   */
+  public record MismatchReport(SnapshotId snapshotId) {}
+
+  /** The segments of an uploaded disk that contain data. */
+  public record UploadedDisk(SnapshotId snapshotId, List<Integer> dataSegments) {
+    public UploadedDisk {
+      dataSegments = List.copyOf(dataSegments);
+    }
+  }
+
+  /** Where to upload, as users see it. */
+  public record UploadJson(
+      Endpoint endpoint,
+      String certificateSha256,
+      List<UploadDiskJson> disks,
+      Optional<OtherAddresses> others) {}
+
+  public record UploadDiskJson(
+      SnapshotId snapshotId,
+      SnapshotGeometry geometry,
+      String ticket,
+      Optional<SnapshotId> baseSnapshotId,
+      List<SegmentFileName> sealedSegments) {}
+
+  /**
+   * Where to download, as users see it.
+   *
+   * @param region that of the source while the image is a copy that has not finished
+   * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
+   *     plain}, {@code compact} or {@code full}
+   * @param notice says that the data comes from another copy, and why
+   */
+  public record DownloadJson(
+      Endpoint endpoint,
+      String certificateSha256,
+      RegionId region,
+      String transfer,
+      List<DownloadDiskJson> disks,
+      Optional<String> notice,
+      Optional<OtherAddresses> others) {}
+
+  /**
+   * A disk to download.
+   *
+   * @param digest check the agent's list of segments against it, and each block against that list
+   */
+  public record DownloadDiskJson(
+      SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest, String ticket) {}
+
+  private TransferApi() {}
+}

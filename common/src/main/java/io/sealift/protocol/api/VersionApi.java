@@ -1,0 +1,178 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.RegionId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Names, their versions, replication rules and shares. */
+@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+public final class VersionApi {
+  public static final ApiRoute<ListFilter, NamesJson> LIST_NAMES =
+      ApiRoute.get("/v1/names", NamesJson.class);
+  public static final ApiRoute<RuleChange, ReplicationPlan> REPLICATE_NAME =
+      ApiRoute.post("/v1/names/replicate", ReplicationPlan.class);
+  public static final ApiRoute<NameChoice, NameJson> STOP_REPLICATION =
+      ApiRoute.post("/v1/names/stop", NameJson.class);
+  public static final ApiRoute<VersionChange, NameJson> ROLLBACK_VERSION =
+      ApiRoute.post("/v1/versions/rollback", NameJson.class);
+  public static final ApiRoute<VersionChange, NameJson> WITHDRAW_VERSION =
+      ApiRoute.post("/v1/versions/withdraw", NameJson.class);
+  public static final ApiRoute<VersionChange, NameJson> RELEASE_VERSION =
+      ApiRoute.post("/v1/versions/release", NameJson.class);
+  public static final ApiRoute<VersionChange, NameJson> PIN_VERSION =
+      ApiRoute.post("/v1/versions/pin", NameJson.class);
+  public static final ApiRoute<VersionChange, NameJson> UNPIN_VERSION =
+      ApiRoute.post("/v1/versions/unpin", NameJson.class);
+  public static final ApiRoute<VersionSignature, Empty> SIGN_VERSION =
+      ApiRoute.post("/v1/versions/sign", Empty.class);
+  public static final ApiRoute<VersionDeletion, VersionsDeleted> DELETE_VERSIONS =
+      ApiRoute.postOnce("/v1/versions/delete", VersionsDeleted.class);
+  public static final ApiRoute<ImageLookup, ImageFound> LOOK_UP_IMAGE =
+      ApiRoute.get("/v1/lookup", ImageFound.class);
+  public static final ApiRoute<ImageShares, Empty> SHARE_IMAGE =
+      ApiRoute.post("/v1/images/:imageId/share", Empty.class);
+  public static final ApiRoute<ShareChange, SharesChanged> CHANGE_SHARES =
+      ApiRoute.post("/v1/shares", SharesChanged.class);
+  public static final ApiRoute<ShareDrop, SharesChanged> DROP_SHARE =
+      ApiRoute.postOnce("/v1/shares/drop", SharesChanged.class);
+
+  public record NamesJson(List<NameJson> names, int total) {}
+
+  /**
+   * The name under its new rule.
+   *
+   * @param copies the copies that the rule still has to make, in each region's order
+   * @param releases the complete versions that it releases at once
+   * @param deletions the versions that it deletes after these releases and their grace period
+   * @param regionDeletions the copies that it deletes only in regions that keep fewer versions
+   */
+  public record ReplicationPlan(
+      NameJson after,
+      List<PlannedCopy> copies,
+      List<Integer> releases,
+      List<Integer> deletions,
+      List<PlannedCopy> regionDeletions) {}
+
+  /**
+   * The rule of a name. Absent fields keep their values.
+   *
+   * @param name the name of one of your images
+   * @param allRegions true for all regions, also those that are added later
+   * @param targets the regions; with allRegions, only those that need a key
+   * @param optional the regions that a release does not wait for
+   * @param keep 1 to 10000 released versions stay; older ones are deleted
+   * @param keepAll true to delete nothing, as a new rule does
+   * @param keepIn the regions that keep another number of versions; replaces all earlier ones
+   * @param maxWaitSeconds 0 to 31622400 seconds that releases wait after the last contact with a
+   *     region; at first one day
+   * @param waitForever true if releases never leave an absent region out
+   * @param graceSeconds 0 to 31622400 seconds from the expiry of a version to its deletion; at
+   *     first one day
+   * @param manual true if a complete version waits for its release
+   * @param transfer {@code auto}, {@code plain}, {@code compact} or {@code full}; how imports and
+   *     copies send blocks. With auto, as at first, the cluster's settings decide. By default, the
+   *     sites then get patches
+   * @param dryRun true to change nothing
+   * @param trust up to 32 public SSH keys, each as the line of its {@code .pub} file. The rule then
+   *     copies and releases only versions that one of them has signed. Replaces all earlier keys;
+   *     with none, as at first, no signature is needed
+   * @param add regions that join the rule, or get another key; all others stay
+   * @param remove regions that leave the rule, also one for all regions. They get no new copies.
+   *     Their images stay, as far as retention keeps them
+   */
+  public record RuleChange(
+      String name,
+      Optional<Boolean> allRegions,
+      Optional<List<RuleTarget>> targets,
+      Optional<List<String>> optional,
+      Optional<Integer> keep,
+      Optional<Boolean> keepAll,
+      Optional<Map<String, Integer>> keepIn,
+      Optional<Long> maxWaitSeconds,
+      Optional<Boolean> waitForever,
+      Optional<Long> graceSeconds,
+      Optional<Boolean> manual,
+      Optional<String> transfer,
+      Optional<Boolean> dryRun,
+      Optional<List<String>> trust,
+      Optional<List<RuleTarget>> add,
+      Optional<List<String>> remove) {}
+
+  public record PlannedCopy(int version, RegionId region) {}
+
+  public record NameChoice(String name) {}
+
+  /**
+   * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
+   * @param force releases a version also if required regions lack it; withdraws the latest version
+   *     also if no earlier one is complete, and a digest that no version has
+   */
+  public record VersionChange(String image, Optional<Boolean> force) {}
+
+  /**
+   * @param image a version, as {@code web:7}. A bare name needs a single version, or allVersions
+   * @param region deletes only there; by default, in all regions
+   * @param force true to delete in spite of holds; their linked disks stop working
+   */
+  public record VersionDeletion(
+      String image,
+      Optional<String> region,
+      Optional<Boolean> allVersions,
+      Optional<Boolean> keepSnapshots,
+      Optional<Boolean> force) {}
+
+  /**
+   * @param image a version, as {@code web:7}
+   * @param signature from {@code ssh-keygen -Y sign -n sealift}
+   */
+  public record VersionSignature(String image, String signature) {}
+
+  public record VersionsDeleted(int deletedImages) {}
+
+  /**
+   * @param image an id, or a name as {@code web}, {@code web:7}, {@code web@DIGEST} or {@code
+   *     ACCOUNT/web}
+   * @param region by default, a region with a usable image
+   */
+  public record ImageLookup(Optional<String> image, Optional<String> region) {}
+
+  /**
+   * @param copies all images of the same version
+   * @param notice says that the region is behind, that a newer version is on its way, or that the
+   *     version is withdrawn
+   */
+  public record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
+
+  /** Up to 10 accounts in each list, and at least one in either. */
+  public record ImageShares(
+      Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
+
+  /**
+   * Up to 10 accounts in each list, and at least one in either.
+   *
+   * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
+   *     image
+   */
+  public record ShareChange(
+      String image, Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
+
+  /**
+   * @param image a name as {@code OWNER/web}, a version as {@code OWNER/web:7}, or an id
+   */
+  public record ShareDrop(String image) {}
+
+  /**
+   * @param image the name, the version with its number, or the id
+   */
+  public record SharesChanged(String image) {}
+
+  /**
+   * A region of the rule.
+   *
+   * @param keyId the name or id of a key there; the default key if absent
+   */
+  public record RuleTarget(String region, Optional<String> keyId) {}
+
+  private VersionApi() {}
+}

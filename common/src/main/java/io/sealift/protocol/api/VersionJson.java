@@ -1,0 +1,89 @@
+package io.sealift.protocol.api;
+
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.ImageDigest;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One version, and its state in each region.
+ *
+ * @param digest names the plain bytes of its disks; absent if its import has failed. Until the
+ *     import has ended, only the importer claims it
+ * @param sizeBytes the size of all its disks
+ * @param deleteAt when retention deletes it, unless it is pinned before
+ * @param waitsFor the required regions that do not have it yet, unless they are left out
+ * @param needsUser whether it will not reach all of them by itself
+ * @param rollbackObstacles the regions that keep a rollback from going to it
+ * @param signatures the oldest first; absent if there are none
+ */
+@RecordBuilder
+public record VersionJson(
+    int version,
+    Optional<ImageDigest> digest,
+    Optional<String> label,
+    Optional<ImportedFrom> importedFrom,
+    Open<VersionState> state,
+    boolean latest,
+    boolean pinned,
+    Instant createdAt,
+    long sizeBytes,
+    Optional<Instant> deleteAt,
+    List<RegionId> waitsFor,
+    boolean needsUser,
+    List<RegionId> rollbackObstacles,
+    List<VersionCopy> regions,
+    Optional<List<SignatureJson>> signatures)
+    implements VersionJsonBuilder.With {
+
+  /** How far a version has come. */
+  public enum VersionState {
+    /** Its import runs. */
+    CREATING,
+    /** Its import has failed. */
+    FAILED,
+    /** The rule requires a signature that it lacks, so it is neither copied nor released. */
+    UNSIGNED,
+    /** An older version is still being copied. */
+    WAITING,
+    /** It is being copied for its release. */
+    CANDIDATE,
+    /** It waits for its release. */
+    READY,
+    RELEASED,
+    /** It was passed over. */
+    SKIPPED,
+    WITHDRAWN
+  }
+
+  /**
+   * A version in one region.
+   *
+   * @param state the status of its image there
+   * @param progress 0 to 100 percent
+   * @param reason what it waits for, why it cannot be used, or why retention keeps it
+   * @param paused true while its copy is paused, and otherwise absent
+   * @param bytesTotal the size of its blocks with data; only for a finished image
+   * @param bytesTransferred how much of that the region has received; absent if a rebuild found it
+   * @param storedBytes the size of its files, which are compressed; only for a finished image
+   */
+  @RecordBuilder
+  public record VersionCopy(
+      RegionId region,
+      Open<ImageStatus> state,
+      Optional<ImageId> imageId,
+      Optional<CopyJobId> jobId,
+      int progress,
+      Optional<String> keyName,
+      Optional<String> reason,
+      Optional<Remedy> remedy,
+      Optional<Boolean> paused,
+      Optional<Long> bytesTotal,
+      Optional<Long> bytesTransferred,
+      Optional<Long> storedBytes)
+      implements VersionJsonVersionCopyBuilder.With {}
+}

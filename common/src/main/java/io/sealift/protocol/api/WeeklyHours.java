@@ -1,0 +1,92 @@
+package io.sealift.protocol.api;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.time.DayOfWeek;
+import java.time.LocalDateTime;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Hours that repeat every week, as {@code mon-fri 08:00-18:00} or {@code sat,sun}. If the end is
+ * before the start, they end on the next day.
+ *
+ * @param days on which the hours start
+ * @param from in minutes after midnight
+ * @param minutes the length on the clock, 1 to 1440
+ */
+public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from, int minutes) {
+  private static final List<String> DAYS = List.of("mon", "tue", "wed", "thu", "fri", "sat", "sun");
+  private static final int DAY = 24 * 60;
+  private static final String TIME = "((?:[01]?\\d|2[0-3]):[0-5]\\d";
+  private static final Pattern FORM =
+      Pattern.compile("([a-z,-]{3,60})? ?(?:" + TIME + ")-" + TIME + "|24:00))?");
+
+  /**
+   * Reads days, hours, or both.
+   *
+   * @throws IllegalArgumentException for any other text
+   */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  public static WeeklyHours parse(String given) {
+    String text = given.strip().toLowerCase(Locale.ROOT);
+    Matcher parts = FORM.matcher(text);
+    if (text.isEmpty() || !parts.matches()) {
+      throw malformed();
+    }
+    int from = parts.group(2) == null ? 0 : minute(parts.group(2));
+    int until = parts.group(3) == null ? DAY : minute(parts.group(3));
+    if (from == until) {
+      throw new IllegalArgumentException("must not start and end at the same time");
+    }
+    return new WeeklyHours(
+        text,
+        days(Objects.requireNonNullElse(parts.group(1), "mon-sun")),
+        from,
+        until > from ? until - from : until - from + DAY);
+  }
+
+  /** For a client, which only shows the hours. A newer release may allow other forms. */
+  public static WeeklyHours onlyText(String text) {
+    return new WeeklyHours(text, Set.of(), 0, 0);
+  }
+
+  private static int minute(String time) {
+    int colon = time.indexOf(':');
+    return Integer.parseInt(time.substring(0, colon)) * 60
+        + Integer.parseInt(time.substring(colon + 1));
+  }
+
+  private static Set<DayOfWeek> days(String list) {
+    Set<DayOfWeek> days = new HashSet<>();
+    for (String range : list.split(",", -1)) {
+      List<Integer> ends = Stream.of(range.split("-", 2)).map(DAYS::indexOf).toList();
+      if (ends.contains(-1)) {
+        throw malformed();
+      }
+      for (int more = Math.floorMod(ends.get(ends.size() - 1) - ends.get(0), DAYS.size());
+          more >= 0;
+          more--) {
+        days.add(DayOfWeek.of(ends.get(0) + 1).plus(more));
+      }
+    }
+    return Set.copyOf(days);
+  }
+
+  private static IllegalArgumentException malformed() {
+    return new IllegalArgumentException(
+        "must be days, hours or both, as mon-fri 08:00-18:00 or sat,sun");
+  }
+
+  public boolean contains(LocalDateTime time) {
+    LocalDateTime shifted = time.minusMinutes(from);
+    return days.contains(shifted.getDayOfWeek())
+        && shifted.getHour() * 60 + shifted.getMinute() < minutes;
+  }
+}

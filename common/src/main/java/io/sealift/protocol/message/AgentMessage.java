@@ -1,0 +1,281 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.model.release.ProgramRelease;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A message from an agent about itself, on its region's compacted topic {@code
+ * sealift.agents.<region>}. Only coordinators read it. When the agent stops, a tombstone removes
+ * it.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface AgentMessage extends RegionMessage {
+  /** A busy agent registers every two seconds, and counts as gone after this silence. */
+  Duration SILENCE = Duration.ofSeconds(8);
+
+  /** The period of a resting agent's messages. NAT routers drop connections after two minutes. */
+  Duration REST = Duration.ofMinutes(1);
+
+  /** A resting agent counts as gone after this silence, so one lost message does no harm. */
+  Duration RESTING_SILENCE = Duration.ofSeconds(150);
+
+  /** A resting agent repeats an unchanged report after this time. */
+  Duration RESTING_REPEAT = Duration.ofHours(1);
+
+  /**
+   * Other agents count an agent as gone after this many seconds, so a short outage costs nothing.
+   */
+  int ADDRESS_SILENCE_SECONDS = 75;
+
+  /**
+   * An agent runs this many attempts with a rate limit in addition to its slots. They mostly wait,
+   * so they need memory but little processor time.
+   */
+  int LIMITED_BESIDE_SLOTS = 3;
+
+  AgentId agentId();
+
+  /**
+   * The agent is running. Sent at its start, then every two seconds, and each minute at rest.
+   *
+   * @param store the agent's store, which a coordinator has accepted
+   * @param blockEndpoint serves sealed segments to other agents, and carries users' transfers
+   * @param controlEndpoint serves grants and announcements of transfers over TLS, with the
+   *     certificate below
+   * @param ownEndpoint the control port at the machine's own address, if the settings name another
+   *     one. A clone's settings are equal, so only this tells the two machines apart
+   * @param certificateSha256 digest of the control endpoint's certificate, 64 hexadecimal digits;
+   *     clients accept only this certificate
+   * @param grantPublicKey X25519 key for HPKE, raw 32 bytes in base64
+   * @param signingPublicKey Ed25519 key for the agent's signatures, X.509 encoding in base64
+   * @param slots how many attempts can run at once
+   * @param freeSlots how many of the slots are idle now
+   * @param resting whether the agent takes tasks only after a roll call
+   * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
+   * @param sealBytesPerSecond measured by the self-test at start
+   * @param seen the position of the agent's view. Each registration has it, so that a head office
+   *     with older files notices its loss before it counts on the agent
+   */
+  @RecordBuilder
+  record AgentRegistered(
+      AgentId agentId,
+      RegionId region,
+      StoreIdentity store,
+      ProgramRelease program,
+      Endpoint blockEndpoint,
+      Endpoint controlEndpoint,
+      Optional<Endpoint> ownEndpoint,
+      String certificateSha256,
+      String grantPublicKey,
+      String signingPublicKey,
+      int slots,
+      int freeSlots,
+      boolean resting,
+      long storeFreeBytes,
+      long storeTotalBytes,
+      String sealEngine,
+      long sealBytesPerSecond,
+      StoreStatus storeStatus,
+      KeyProtection keyProtection,
+      Instant at,
+      Optional<SignedPosition> seen,
+      Optional<OtherAddresses> others)
+      implements AgentMessage, AgentMessageAgentRegisteredBuilder.With {
+    private static final int MAX_CHARACTERS = 200;
+
+    public AgentRegistered {
+      Stream.of(certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
+          .filter(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))
+          .forEach(
+              text -> {
+                throw new IllegalArgumentException(
+                    "an agent's keys and names have at most 200 characters each, all printable");
+              });
+    }
+
+    /** The agent counts as gone if no further registration follows within this time. */
+    public Duration silence() {
+      return resting ? RESTING_SILENCE : SILENCE;
+    }
+
+    public AgentName name() {
+      return new AgentName(region, agentId);
+    }
+  }
+
+  /**
+   * An agent has opened a store that is not the accepted store of its region. Either the region has
+   * no store yet, or it has another one. The agent is not registered and takes no tasks until
+   * {@link DirectiveMessage.StoreAccepted} names its store.
+   *
+   * @param store empty if the agent cannot read or write its store's directory
+   */
+  record StoreOffered(AgentId agentId, RegionId region, Optional<StoreIdentity> store, Instant at)
+      implements AgentMessage {
+    public AgentName name() {
+      return new AgentName(region, agentId);
+    }
+  }
+
+  /**
+   * A machine asks for the agent's id each second, until a coordinator grants it.
+   *
+   * @param machine differs between a clone and its original
+   * @param address the machine's own, for people
+   * @param heldAt from the last refusal. It marks a clone, also for a restarted coordinator
+   */
+  record IdClaimed(
+      AgentId agentId, RegionId region, String machine, Endpoint address, Optional<Endpoint> heldAt)
+      implements AgentMessage {
+    public IdClaimed {
+      machine = ForeignText.of(machine, 200);
+    }
+  }
+
+  /**
+   * The agent's certificate for Kafka. Coordinators warn before it expires. If they have the
+   * authority, they answer with {@link DirectiveMessage.CertificateRenewed} when it is due.
+   *
+   * @param certificate in PEM, at most 16,384 characters
+   */
+  record CertificateHeld(AgentId agentId, RegionId region, String certificate)
+      implements AgentMessage {
+    /** The time between two of these messages, unless the agent rests. */
+    public static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    private static final int MAX_CHARACTERS = 16 << 10;
+
+    public CertificateHeld {
+      if (certificate.length() > MAX_CHARACTERS) {
+        throw new IllegalArgumentException("a certificate has at most 16,384 characters");
+      }
+    }
+  }
+
+  /**
+   * How hosts find and trust the agent, and which view it serves. Sent after each change, and then
+   * every minute. The record stays when the agent stops.
+   *
+   * @param publicKey Ed25519; it lasts across restarts
+   * @param viewId the saved view, which also holds after a restart; empty before the first view
+   * @param usedAccessKeys up to 100 keys that hosts have used since the last message
+   * @param unsavedViewId a newer view that the agent serves, but cannot save
+   */
+  record ViewApplied(
+      AgentId agentId,
+      RegionId region,
+      Endpoint controlEndpoint,
+      String publicKey,
+      Optional<String> viewId,
+      List<String> usedAccessKeys,
+      Optional<OtherAddresses> others,
+      Optional<String> unsavedViewId)
+      implements AgentMessage {
+    public static final int MAX_ACCESS_KEYS = 100;
+    private static final int MAX_CHARACTERS = 128;
+
+    public ViewApplied {
+      if (usedAccessKeys.size() > MAX_ACCESS_KEYS
+          || Stream.concat(
+                  Stream.of(publicKey, viewId.orElse(""), unsavedViewId.orElse("")),
+                  usedAccessKeys.stream())
+              .anyMatch(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))) {
+        throw new IllegalArgumentException(
+            "a report about a view has at most 100 access keys, and 128 characters in each text");
+      }
+    }
+  }
+
+  /**
+   * The links to all regions that the agent's region fetches from. One agent of each region sends
+   * it.
+   */
+  record LinksProbed(AgentId agentId, RegionId region, List<LinkProbe> links)
+      implements AgentMessage {}
+
+  /**
+   * The state of a site's backups. Sent after each change, and then every minute. All texts but the
+   * failure have 32 hexadecimal digits.
+   *
+   * @param bootId shows whether the site is on the head office's machine
+   * @param recoveryKey the fingerprint of the pinned key; absent until there is one
+   * @param keyRing changes with the key ring; absent while the ring is missing or outdated
+   * @param held the site's newest backup of the head office
+   * @param receiving the id of the next one, while it arrives
+   * @param receivedBytes of that backup
+   */
+  record BackupsChecked(
+      AgentId agentId,
+      RegionId region,
+      String bootId,
+      Optional<String> recoveryKey,
+      Optional<String> keyRing,
+      Optional<HeldBackup> held,
+      Optional<String> receiving,
+      int receivedBytes,
+      Optional<Quotation> failure)
+      implements AgentMessage {
+    public BackupsChecked {
+      if (receivedBytes < 0
+          || !Stream.of(
+                  Optional.of(bootId), recoveryKey, keyRing, held.map(HeldBackup::state), receiving)
+              .flatMap(Optional::stream)
+              .allMatch(text -> text.matches("[0-9a-f]{32}"))) {
+        throw new IllegalArgumentException("a report about backups has a malformed id or size");
+      }
+    }
+  }
+
+  /** The state and the time in the label of a backup. */
+  record HeldBackup(String state, Instant at) {}
+
+  /**
+   * A backup of the region's key ring, which a coordinator has asked for.
+   *
+   * @param file in base64
+   */
+  record KeyRingSaved(AgentId agentId, RegionId region, String file) implements AgentMessage {
+    /** A site's records have at most 1 MiB. This is enough for about 1,500 keys. */
+    public static final int MAX_BYTES = 720 << 10;
+  }
+
+  /**
+   * The doctor's result and the recent log. Sent on request, at the start, after an absence, and
+   * when a verdict changes.
+   *
+   * @param request the last request that the agent has heard, or 0
+   * @param absences the oldest first, like the lines of the log
+   */
+  record SiteDiagnosed(
+      AgentId agentId,
+      RegionId region,
+      long request,
+      List<CheckResult> checks,
+      List<AwayPeriod> absences,
+      List<Quotation> log)
+      implements AgentMessage {
+    public static final int MAX_CHECKS = 40;
+    public static final int MAX_ABSENCES = 5;
+    public static final int MAX_LINES = 200;
+    public static final int MAX_LOG_CHARACTERS = 32_000;
+
+    public SiteDiagnosed {
+      if (checks.size() > MAX_CHECKS
+          || absences.size() > MAX_ABSENCES
+          || log.size() > MAX_LINES
+          || log.stream().mapToInt(line -> line.text().length()).sum() > MAX_LOG_CHARACTERS) {
+        throw new IllegalArgumentException(
+            "a diagnosis has too many checks or absences, or too long a log");
+      }
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The last registration of each agent, and its time. An attacker with an agent's credentials could
+ * register any number of names. Each name costs memory in every reader. So a region has at most
+ * {@value #MOST_OF_REGION} agents. A further one is accepted only when another one has been silent
+ * for a minute. Safe for use by many threads.
+ */
+public class AgentRegistry {
+  /** Kafka cannot serve more agents: each one is a member of its region's share group. */
+  public static final int MOST_OF_REGION = 1000;
+
+  private static final Duration SILENCE = Duration.ofMinutes(1);
+
+  // The agents of each region, ordered by the time of their last registration.
+  private final Map<RegionId, Map<AgentId, Heard>> regions = new TreeMap<>();
+
+  /** For a region that was removed, registrations count only after this time. */
+  private final Map<RegionId, Instant> admitted = new HashMap<>();
+
+  private final Map<RegionId, Unusable> unusable = new HashMap<>();
+
+  private record Unusable(String reason, Instant at) {}
+
+  /** An agent's last registration, its time, and how long the agent may be silent after it. */
+  public record Heard(AgentRegistered agent, Instant at, Duration silence) {
+    public boolean isAlive(Instant now) {
+      return isWithin(silence, now);
+    }
+
+    /**
+     * Whether the agent was heard within this time. A time in the future means that the clock was
+     * set back. If the agent is alive, its next registration corrects the time.
+     */
+    public boolean isWithin(Duration lately, Instant now) {
+      return Duration.between(at, now).abs().compareTo(lately) <= 0;
+    }
+  }
+
+  public synchronized void heard(AgentRegistered agent, Instant at) {
+    unusable.remove(agent.region());
+    Map<AgentId, Heard> known =
+        regions.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
+    boolean isKnown = known.remove(agent.agentId()) != null;
+    if (isKnown || hasRoom(known, at)) {
+      known.put(agent.agentId(), new Heard(agent, at, agent.silence()));
+    }
+  }
+
+  /** Records a message that this release cannot use. Its region is not offline, but too new. */
+  public synchronized void heardNewer(RegionId region, NewerReleaseException why, Instant at) {
+    String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
+    unusable.put(region, new Unusable(reason, at));
+  }
+
+  /** Names the release that the region's recent messages need, if it is a newer one. */
+  public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
+    return Optional.ofNullable(unusable.get(region))
+        .filter(last -> admits(region, last.at()))
+        .filter(
+            last ->
+                Duration.between(last.at(), now).abs().compareTo(AgentMessage.RESTING_SILENCE) <= 0)
+        .map(Unusable::reason);
+  }
+
+  private static boolean hasRoom(Map<AgentId, Heard> known, Instant now) {
+    if (known.size() < MOST_OF_REGION) {
+      return true;
+    }
+    Heard longestSilent = known.values().iterator().next();
+    boolean isGone = !longestSilent.isWithin(SILENCE, now) && !longestSilent.isAlive(now);
+    if (isGone) {
+      known.remove(longestSilent.agent().agentId());
+    }
+    return isGone;
+  }
+
+  /** Records that an agent does not answer. The mark lasts until its next registration. */
+  public synchronized void silentSince(AgentName agent, Instant time) {
+    Map<AgentId, Heard> known = regions.getOrDefault(agent.region(), new HashMap<>());
+    known.computeIfPresent(
+        agent.agentId(),
+        (id, heard) ->
+            heard.at().isAfter(time) ? new Heard(heard.agent(), time, heard.silence()) : heard);
+  }
+
+  /**
+   * Expects the region's resting agents to register as soon as busy ones would.
+   *
+   * @return whether there are any that were not called yet
+   */
+  public synchronized boolean call(RegionId region, Instant now) {
+    List<Heard> resting =
+        of(region).stream()
+            .filter(
+                heard -> heard.silence().equals(AgentMessage.RESTING_SILENCE) && heard.isAlive(now))
+            .toList();
+    for (Heard heard : resting) {
+      Duration silence = Duration.between(heard.at(), now).plus(AgentMessage.SILENCE);
+      regions
+          .getOrDefault(region, new HashMap<>())
+          .replace(heard.agent().agentId(), new Heard(heard.agent(), heard.at(), silence));
+    }
+    return !resting.isEmpty();
+  }
+
+  /** From now on, the region has no agents. */
+  public synchronized void removed(RegionId region) {
+    admitted.put(region, Instant.MAX);
+  }
+
+  /** Accepts later registrations of a removed region, because its name was added again. */
+  public synchronized void added(RegionId region, Instant at) {
+    admitted.replace(region, Instant.MAX, at);
+  }
+
+  /** Ignores the messages up to this time, because they are from a machine that was replaced. */
+  public synchronized void replaced(RegionId region, Instant at) {
+    admitted.put(region, at);
+  }
+
+  public synchronized boolean isRemoved(RegionId region) {
+    return Instant.MAX.equals(admitted.get(region));
+  }
+
+  /** Whether a message of this time counts. Those from before a region's removal never do. */
+  public synchronized boolean admits(RegionId region, Instant at) {
+    return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
+  }
+
+  private boolean counts(Heard heard) {
+    return admits(heard.agent().region(), heard.at());
+  }
+
+  public synchronized void left(AgentName agent) {
+    unusable.remove(agent.region());
+    Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
+  }
+
+  public synchronized Optional<Heard> find(AgentName agent) {
+    return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
+        .filter(this::counts);
+  }
+
+  /** The regions that have had an agent. */
+  public synchronized List<RegionId> regions() {
+    return List.copyOf(regions.keySet());
+  }
+
+  /** Lists the region's agents, including silent ones. */
+  public synchronized List<Heard> of(RegionId region) {
+    return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
+  }
+
+  /** Lists the region's agents that were heard within this time, ordered by id. */
+  public List<AgentRegistered> heardWithin(Duration lately, RegionId region, Instant now) {
+    return of(region).stream()
+        .filter(heard -> heard.isWithin(lately, now))
+        .map(Heard::agent)
+        .sorted(Comparator.comparing(AgentRegistered::agentId))
+        .toList();
+  }
+
+  /** Lists the agents of all regions, including silent ones, ordered by id. */
+  public synchronized List<AgentRegistered> all() {
+    return regions.values().stream()
+        .flatMap(agents -> agents.values().stream())
+        .filter(this::counts)
+        .map(Heard::agent)
+        .sorted(
+            Comparator.comparing(AgentRegistered::agentId).thenComparing(AgentRegistered::region))
+        .toList();
+  }
+}

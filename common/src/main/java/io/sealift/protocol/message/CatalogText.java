@@ -1,0 +1,29 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * A snapshot's entry in the catalogue, as coordinators write and read it. Agents keep the text in
+ * the snapshot's manifest, encrypted, and return it for a rebuild. They never interpret it.
+ *
+ * @param value at most {@link #MAX_CHARACTERS} characters
+ */
+public record CatalogText(@JsonValue String value) {
+  /** Enough for 20 tags and 17 disks of the longest form. */
+  public static final int MAX_CHARACTERS = 32_768;
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  public CatalogText {
+    if (value.length() > MAX_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "catalogue entry must have at most %d characters".formatted(MAX_CHARACTERS));
+    }
+  }
+
+  // Names and tags must not be logged.
+  @Override
+  public String toString() {
+    return "CatalogText[%d characters]".formatted(value.length());
+  }
+}

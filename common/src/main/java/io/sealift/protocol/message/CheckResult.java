@@ -1,0 +1,45 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import java.util.Optional;
+
+/**
+ * One line of the doctor. Its texts are quotations, because a site sends them to the head office.
+ *
+ * @param check what was checked, as one word such as {@code disk}
+ * @param remedy present for a failure
+ */
+public record CheckResult(
+    String check, Verdict verdict, Quotation text, Optional<Quotation> remedy) {
+  /** A check that could not run is neither good nor bad. */
+  public enum Verdict {
+    OK,
+    FAILED,
+    /** Also used for verdicts that only a newer release knows. */
+    @JsonEnumDefaultValue
+    NOT_CHECKED
+  }
+
+  public CheckResult {
+    if (!check.matches("[a-z-]{1,16}")) {
+      throw new IllegalArgumentException("the name of a check is one word of at most 16 letters");
+    }
+  }
+
+  public static CheckResult ok(String check, String text) {
+    return new CheckResult(check, Verdict.OK, new Quotation(text), Optional.empty());
+  }
+
+  public static CheckResult failed(String check, String text, String remedy) {
+    return new CheckResult(
+        check, Verdict.FAILED, new Quotation(text), Optional.of(new Quotation(remedy)));
+  }
+
+  public static CheckResult notChecked(String check, String why) {
+    return new CheckResult(check, Verdict.NOT_CHECKED, new Quotation(why), Optional.empty());
+  }
+
+  public boolean hasFailed() {
+    return verdict == Verdict.FAILED;
+  }
+}

@@ -1,0 +1,28 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.release.NewerReleaseException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * An agent's refusal that names its reason.
+ *
+ * @param message may have any characters
+ */
+public record CodedRefusal(FailureCode code, String message) {
+  private record Fields(FailureCode code, Optional<String> message) {}
+
+  /**
+   * A code that only a newer release knows becomes {@code NEEDS_UPGRADE}, and keeps its message.
+   */
+  public static CodedRefusal read(String body) throws IOException {
+    try {
+      Fields fields = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
+      return new CodedRefusal(fields.code(), fields.message().orElse(""));
+    } catch (NewerReleaseException e) {
+      return new CodedRefusal(FailureCode.NEEDS_UPGRADE, "the agent's answer " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.Hex;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import java.util.BitSet;
+import java.util.Collection;
+
+/**
+ * A snapshot with a durable manifest.
+ *
+ * @param manifestDigest SHA-256 of the manifest file, 64 hexadecimal digits
+ * @param dataSegments the segments that hold data, in the form of {@link BlockBitmap}; all others
+ *     are zero and not stored
+ * @param plainBytes number of plain bytes in the blocks that hold data
+ * @param storedBytes total length of the snapshot's files
+ */
+public record CommittedSnapshot(
+    SnapshotId snapshotId,
+    String manifestDigest,
+    String dataSegments,
+    long plainBytes,
+    long storedBytes) {
+  /** Room for the manifest and the tables of a tiny disk. */
+  private static final long SPARE_BYTES = 16 << 20;
+
+  public CommittedSnapshot {
+    if (!Hex.hasDigits(manifestDigest, 64)) {
+      throw new IllegalArgumentException("manifest digest must be 64 hexadecimal digits");
+    }
+    int digits = dataSegments.length();
+    if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
+      throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
+    }
+    if (plainBytes < 0 || storedBytes < 1) {
+      throw new IllegalArgumentException(
+          "sizes out of range: %d bytes plain, %d stored".formatted(plainBytes, storedBytes));
+    }
+  }
+
+  /**
+   * Returns a snapshot that consists of these segments and its manifest.
+   *
+   * @param manifestBytes length of the manifest file
+   */
+  public static CommittedSnapshot of(
+      SnapshotId snapshotId,
+      SnapshotGeometry geometry,
+      Collection<SegmentReceipt> segments,
+      String manifestDigest,
+      long manifestBytes) {
+    BitSet data = new BitSet();
+    long plainBytes = 0;
+    long storedBytes = manifestBytes;
+    for (SegmentReceipt receipt : segments) {
+      data.set(receipt.segment());
+      plainBytes += receipt.plainBytes();
+      storedBytes += receipt.storedBytes();
+    }
+    return new CommittedSnapshot(
+        snapshotId,
+        manifestDigest,
+        BlockBitmap.format(data, geometry.segmentCount()),
+        plainBytes,
+        storedBytes);
+  }
+
+  /** Returns the segments that hold data. */
+  public BitSet segments() {
+    return BlockBitmap.bits(dataSegments);
+  }
+
+  /**
+   * Whether a disk of this size can have these segments and sizes. They are only the claim of one
+   * region, and other regions get tasks and reserve space by them.
+   */
+  public boolean fits(SnapshotGeometry geometry) {
+    return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
+        && segments().length() <= geometry.segmentCount()
+        && plainBytes <= geometry.sizeBytes()
+        && storedBytes <= 2 * geometry.sizeBytes() + SPARE_BYTES;
+  }
+
+  public boolean hasData(int segment) {
+    return segment >= 0
+        && segment / 4 < dataSegments.length()
+        && (Character.digit(dataSegments.charAt(segment / 4), 16) & (8 >> (segment % 4))) != 0;
+  }
+}

@@ -1,0 +1,233 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.ClusterId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.IdFormat;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyRingId;
+import io.sealift.model.RegionId;
+import io.sealift.model.Right;
+import io.sealift.model.StoreId;
+import io.sealift.model.release.ReleaseNumber;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A message to all agents, on the compacted topic {@code sealift.directives}. For each key, the
+ * last message is valid. Every agent reads the whole topic when it starts.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface DirectiveMessage {
+  String key();
+
+  /** The directives for the targets of a job. A target that is not listed runs without a limit. */
+  record JobDirectives(CopyJobId jobId, Map<RegionId, TargetDirective> targets)
+      implements DirectiveMessage {
+    public JobDirectives {
+      targets = Map.copyOf(targets);
+    }
+
+    @Override
+    public String key() {
+      return jobId.value();
+    }
+  }
+
+  /**
+   * A coordinator's public key for tickets, and its current time. Repeated each minute, so that
+   * agents need not trust their own clocks. A coordinator has only one key: after a restart, its
+   * new key replaces the old one.
+   *
+   * @param publicKey Ed25519, X.509 encoding in base64
+   * @param at the time for tickets, which never jumps
+   * @param wallClock the coordinator's time of day; absent if it is about {@code at}
+   * @param confirmed the time of day that elapsed time confirms; absent if it is the wall clock's
+   * @param release the coordinator's, so that a newer agent can send only what it reads
+   */
+  record TicketKey(
+      String coordinatorId,
+      String publicKey,
+      Instant at,
+      Optional<Instant> wallClock,
+      Optional<Instant> confirmed,
+      ReleaseNumber release)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "ticket-key/";
+
+    /** A key is removed after another coordinator has announced its own this often. */
+    public static final int MISSED_ANNOUNCEMENTS = 6;
+
+    /** Adds only the times that differ, so that the usual message stays small. */
+    public TicketKey with(Instant now, Instant sure) {
+      var wall = Optional.of(now).filter(time -> Duration.between(at, time).abs().toSeconds() > 0);
+      var differing = Optional.of(sure).filter(time -> !time.equals(now));
+      return new TicketKey(coordinatorId, publicKey, at, wall, differing, release);
+    }
+
+    @Override
+    public String key() {
+      return KIND + coordinatorId;
+    }
+  }
+
+  /** The only store that a region's agents may use. */
+  record StoreAccepted(RegionId region, StoreId storeId, ClusterId clusterId)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "store/";
+
+    @Override
+    public String key() {
+      return KIND + region;
+    }
+  }
+
+  /**
+   * A right was withdrawn, so agents refuse every ticket that needs it. The record is removed when
+   * the right is restored, or when the last ticket that may need it has expired.
+   */
+  record RightWithdrawn(Right right) implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "withdrawn/";
+
+    @Override
+    public String key() {
+      return key(right);
+    }
+
+    public static String key(Right right) {
+      return KIND + right;
+    }
+  }
+
+  /**
+   * The only key ring that a region's agents may use.
+   *
+   * @param ringId empty while the region has none. The first ring that an agent reports becomes the
+   *     region's
+   * @param givenUpAt when an administrator last gave up keys of the region
+   * @param inOrder whether the journal knows of no problem with the ring
+   * @param mayDestroy whether agents may destroy keys. False while a restore waits for its
+   *     confirmation
+   * @param mayRotate whether keys may get new versions. False while the store may name versions
+   *     that neither the journal nor the ring has
+   * @param needed the keys that the store names, and that the journal does not know in that version
+   * @param needsVault whether the region has disks that only Vault opens
+   */
+  record KeyRingAccepted(
+      RegionId region,
+      Optional<KeyRingId> ringId,
+      Optional<Instant> givenUpAt,
+      boolean inOrder,
+      boolean mayDestroy,
+      boolean mayRotate,
+      List<KeyId> needed,
+      boolean needsVault)
+      implements DirectiveMessage {
+    /** Returns the directive of a region that has no ring yet. */
+    public static KeyRingAccepted none(RegionId region) {
+      return new KeyRingAccepted(
+          region, Optional.empty(), Optional.empty(), false, false, false, List.of(), false);
+    }
+
+    @Override
+    public String key() {
+      return "key-ring/" + region;
+    }
+  }
+
+  /**
+   * A key as the journal knows it. Agents compare their key ring with it.
+   *
+   * @param description has no text of the owner
+   * @param lostVersions the versions that were given up. Their numbers are never used again
+   * @param givenUpAt the record counts only while {@link KeyRingAccepted} has the same time
+   */
+  record KeyKnown(
+      KeyDescription description, List<Integer> lostVersions, Optional<Instant> givenUpAt)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "key/";
+
+    public KeyKnown {
+      lostVersions = List.copyOf(lostVersions);
+    }
+
+    @Override
+    public String key() {
+      return KIND + description.keyId();
+    }
+  }
+
+  /**
+   * A new certificate for the agents of a region that have its private key.
+   *
+   * @param certificate in PEM
+   */
+  record CertificateRenewed(RegionId region, String certificate) implements DirectiveMessage {
+    @Override
+    public String key() {
+
+      return "certificate/" + region;
+    }
+  }
+
+  /**
+   * Where other agents find an agent, and its public keys. Sent only after a change. The record is
+   * removed when the agent stops, or after an hour of silence.
+   *
+   * @param agent its registration, with constants for the values that other agents do not need
+   * @param silent whether the coordinator no longer hears it. It may still serve its blocks
+   */
+  record AgentAddress(AgentMessage.AgentRegistered agent, boolean silent)
+      implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "address/";
+
+    @Override
+    public String key() {
+      return KIND + agent.region() + "/" + agent.agentId();
+    }
+
+    /** Returns the agent that a record's key names; empty for the keys of other directives. */
+    public static Optional<AgentName> agentOf(String key) {
+      return Optional.of(key)
+          .filter(any -> key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME))
+          .map(any -> key.split("/", -1))
+          .map(parts -> new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
+    }
+  }
+
+  /** Agents refuse the agents of this region. The record is removed if the name is added again. */
+  record RegionRemoved(RegionId region) implements DirectiveMessage {
+    /** The prefix of the keys of these records. */
+    public static final String KIND = "removed/";
+
+    @Override
+    public String key() {
+      return KIND + region;
+    }
+  }
+
+  /**
+   * How a region receives from others.
+   *
+   * @param bytesPerSecond for each agent; 0 while the region receives nothing, absent without a
+   *     limit
+   * @param via the region's hub
+   */
+  record RegionDirective(RegionId region, Optional<Long> bytesPerSecond, Optional<RegionId> via)
+      implements DirectiveMessage {
+    @Override
+    public String key() {
+      return "region/" + region;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.regex.Pattern;
+
+/** The address of a server, written {@code host:port}. An IPv6 address is in brackets. */
+public record Endpoint(String host, int port) {
+  private static final Pattern HOST =
+      Pattern.compile("[A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]");
+  private static final int MAX_PORT = 65_535;
+
+  public Endpoint {
+    if (!HOST.matcher(host).matches() || !fitsUrl(host)) {
+      throw new IllegalArgumentException("host is neither a name nor an address");
+    }
+    if (port < 1 || port > MAX_PORT) {
+      throw new IllegalArgumentException("port must be 1 to 65535: " + port);
+    }
+  }
+
+  /** Callers put the host into a URL, which must not fail for a host that a site has chosen. */
+  private static boolean fitsUrl(String host) {
+    try {
+      return new URI("https://" + host).getHost() != null;
+    } catch (URISyntaxException e) {
+      return false;
+    }
+  }
+
+  /** Also takes an IPv6 address without brackets. Its zone means nothing to other machines. */
+  public static Endpoint of(String host, int port) {
+    return new Endpoint(inUrl(host), port);
+  }
+
+  /** Returns a host as it stands before a port. */
+  public static String inUrl(String host) {
+    boolean needsBrackets = host.contains(":") && !host.startsWith("[");
+    return needsBrackets ? "[" + host.replaceFirst("%.*", "") + "]" : host;
+  }
+
+  @JsonCreator
+  public static Endpoint parse(String text) {
+    int colon = text.lastIndexOf(':');
+    if (colon < 1) {
+      throw new IllegalArgumentException("endpoint must be host:port: " + text);
+    }
+    try {
+      return new Endpoint(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+    } catch (NumberFormatException e) {
+      throw new IllegalArgumentException("endpoint must be host:port: " + text, e);
+    }
+  }
+
+  @JsonValue
+  @Override
+  public String toString() {
+    return host + ":" + port;
+  }
+}

@@ -1,0 +1,37 @@
+package io.sealift.protocol.message;
+
+import java.util.Optional;
+
+/**
+ * Names one state of the journal. Sites and coordinators remember the newest one that they have
+ * seen, so they notice if the journal loses it.
+ *
+ * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970
+ * @param term drawn at random each time that a coordinator takes over the engine. A head office
+ *     that starts from older files counts the same revisions again, but in another term
+ * @param revision grows with each change that may concern a view
+ */
+public record JournalPosition(long journal, String term, long revision) {
+  /** Every journal contains this position. */
+  public static final JournalPosition START = new JournalPosition(-1, "", 0);
+
+  public JournalPosition {
+    if (!term.matches("[a-z0-9]{0,20}")) {
+      throw new IllegalArgumentException("a term has at most 20 lower-case letters and digits");
+    }
+  }
+
+  public String text() {
+    return journal + ":" + term + ":" + revision;
+  }
+
+  /** Reads what {@link #text} writes. Empty for any other text. */
+  public static Optional<JournalPosition> parse(String text) {
+    return Optional.of(text)
+        .filter(any -> text.matches("-?\\d{1,18}:[a-z0-9]{0,20}:\\d{1,18}"))
+        .map(any -> text.split(":", -1))
+        .map(
+            parts ->
+                new JournalPosition(Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2])));
+  }
+}

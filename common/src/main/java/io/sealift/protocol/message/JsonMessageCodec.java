@@ -1,0 +1,133 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.model.release.NewerReleaseException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Writes and reads one family of messages as JSON, with the additional field {@code version}.
+ * Unknown versions are refused. Safe for use by many threads.
+ *
+ * <p>Messages from users are read strictly: an unknown field may be an instruction, which must not
+ * be ignored. Messages between roles follow {@link PeerJson}, because the sender may run a newer
+ * release.
+ *
+ * @param <M> the family
+ */
+public final class JsonMessageCodec<M> {
+  /** The only version so far, for all families. */
+  public static final int VERSION = 1;
+
+  private static final String VERSION_FIELD = "version";
+  private static final byte[] ONLY_VERSION = "{\"version\":1".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] START = "{\"version\":1,".getBytes(StandardCharsets.UTF_8);
+
+  private final ObjectReader reader;
+
+  private final boolean isFromPeer;
+
+  private JsonMessageCodec(ObjectReader reader, boolean isFromPeer) {
+    this.isFromPeer = isFromPeer;
+    this.reader = reader;
+  }
+
+  /** Creates a codec for writers, and for messages of users. Unknown fields are errors. */
+  public static <M> JsonMessageCodec<M> of(Class<M> family) {
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
+  }
+
+  /** Creates a codec that reads like {@link PeerJson#readWhole}. */
+  public static <M> JsonMessageCodec<M> whole(Class<M> family) {
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
+  }
+
+  /**
+   * Creates a codec for texts that only {@link #encode} writes. It is like {@link #whole}, but does
+   * not look for duplicate ones. That check takes a tenth of the decoding time.
+   */
+  public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
+    // ObjectReader.without cannot switch this feature off.
+    JsonFactory parsers =
+        StrictJson.mapper()
+            .getFactory()
+            .rebuild()
+            .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+    return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers), true);
+  }
+
+  /** Creates a codec that reads like {@link PeerJson#read}. */
+  public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
+    return new JsonMessageCodec<>(StrictJson.lenient(family), true);
+  }
+
+  public byte[] encode(M message) {
+    byte[] fields = StrictJson.bytes(message);
+    boolean isEmpty = fields.length == "{}".length();
+    byte[] start = isEmpty ? ONLY_VERSION : START;
+    byte[] bytes = Arrays.copyOf(start, start.length + fields.length - 1);
+    System.arraycopy(fields, 1, bytes, start.length, fields.length - 1);
+    return bytes;
+  }
+
+  /**
+   * Reads a message.
+   *
+   * @throws MessageFormatException if the bytes are not one message of this family in a known
+   *     version
+   */
+  public M decode(byte[] bytes) throws MessageFormatException {
+    try {
+      if (Arrays.mismatch(bytes, START) == START.length) {
+        return read(withoutVersion(bytes));
+      }
+      JsonNode node = StrictJson.mapper().readTree(bytes);
+      if (!(node instanceof ObjectNode object)) {
+        throw new MessageFormatException("message is not a JSON object");
+      }
+      JsonNode version = object.remove(VERSION_FIELD);
+      if (isFromPeer && version != null && version.isInt() && version.intValue() > VERSION) {
+        PeerJson.requireRelease(bytes);
+        throw new NewerReleaseException(Optional.empty());
+      }
+      if (version == null || !version.isInt() || version.intValue() != VERSION) {
+        throw new MessageFormatException(
+            version == null ? "version: is missing" : "version: must be " + VERSION);
+      }
+      return isFromPeer ? read(StrictJson.bytes(object)) : reader.readValue(object);
+    } catch (NewerReleaseException e) {
+      throw new MessageFormatException(String.valueOf(e.getMessage()), e);
+    } catch (IOException e) {
+      throw new MessageFormatException(JsonProblem.explain(e), e);
+    }
+  }
+
+  /** Reads some fields of a message that needs a newer release, in order to answer its sender. */
+  public static <T> T outline(byte[] bytes, Class<T> fields) throws MessageFormatException {
+    try {
+      return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), fields);
+    } catch (IOException e) {
+      throw new MessageFormatException(JsonProblem.explain(e), e);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // The reader was created for this family.
+  private M read(byte[] fields) throws IOException {
+    return isFromPeer ? (M) PeerJson.read(fields, reader) : reader.readValue(fields);
+  }
+
+  // Most messages begin with the version. They are read without a tree of all fields, which takes
+  // half of the time.
+  private static byte[] withoutVersion(byte[] bytes) {
+    byte[] fields = Arrays.copyOfRange(bytes, START.length - 1, bytes.length);
+    fields[0] = '{';
+    return fields;
+  }
+}

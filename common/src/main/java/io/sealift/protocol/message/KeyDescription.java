@@ -1,0 +1,74 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Describes a key, without the key itself. {@code owner} is empty for the region's own keys.
+ *
+ * @param version the newest version, from 1. It seals; it and all older versions open
+ * @param rotation absent for a key with one version and no automatic rotation
+ * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
+ *     ring is older. An automatic rotation does not count
+ */
+@RecordBuilder
+public record KeyDescription(
+    KeyId keyId,
+    RegionId region,
+    Optional<AccountId> owner,
+    KeyState state,
+    int version,
+    String description,
+    Instant createdAt,
+    Optional<Instant> deletionAt,
+    Optional<KeyRotation> rotation,
+    long revision)
+    implements KeyDescriptionBuilder.With {
+  public static final int MAX_DESCRIPTION = 8_192;
+
+  public KeyDescription {
+    description = ForeignText.of(description, MAX_DESCRIPTION);
+  }
+
+  /** Returns the same key with the versions of {@code other}, if that description has more. */
+  public KeyDescription withVersionsOf(KeyDescription other) {
+    return other.version <= version ? this : withRotationOf(other);
+  }
+
+  /** Returns the same key with the versions and the rotation interval of {@code other}. */
+  public KeyDescription withRotationOf(KeyDescription other) {
+    return withVersion(other.version).withRotation(other.rotation);
+  }
+
+  /** Returns the same key, with a deletion that is not before this time. */
+  public KeyDescription notDeletedBefore(Instant time) {
+    return deletionAt.filter(time::isAfter).isEmpty()
+        ? this
+        : withDeletionAt(Optional.of(time)).withRevision(revision + 1);
+  }
+
+  /**
+   * Joins this description with an older one from a backup. A key that either shows as unusable
+   * stays so. A deletion that only the older one shows was cancelled, so that key is only disabled.
+   */
+  public KeyDescription reconciledWith(KeyDescription older) {
+    return state != KeyState.ENABLED || older.state == KeyState.ENABLED
+        ? this
+        : withState(KeyState.DISABLED).withDeletionAt(Optional.empty()).withRevision(revision + 1);
+  }
+
+  /**
+   * Returns when each version was created, oldest first. The times tell two versions with the same
+   * number apart.
+   */
+  public List<Instant> versionTimes() {
+    return Stream.concat(Stream.of(createdAt), rotation.orElse(KeyRotation.NONE).madeAt().stream())
+        .toList();
+  }
+}

@@ -1,0 +1,31 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.FailureCode;
+import java.util.Optional;
+
+/** The state of a key in its region's key service. Only an enabled key wraps or unwraps. */
+public enum KeyState {
+  ENABLED("enabled", Optional.empty()),
+  DISABLED("disabled", Optional.of(FailureCode.KEY_DISABLED)),
+  PENDING_DELETION("scheduled for deletion", Optional.of(FailureCode.KEY_PENDING_DELETION));
+
+  private final String words;
+
+  @SuppressWarnings("ImmutableEnumChecker") // FailureCode never changes.
+  private final Optional<FailureCode> failure;
+
+  KeyState(String words, Optional<FailureCode> failure) {
+    this.words = words;
+    this.failure = failure;
+  }
+
+  /** Why work with a key in this state fails. Empty if the key can be used. */
+  public Optional<FailureCode> failure() {
+    return failure;
+  }
+
+  /** The state in messages, after "the key is". */
+  public String words() {
+    return words;
+  }
+}

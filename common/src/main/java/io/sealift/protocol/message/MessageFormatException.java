@@ -1,0 +1,21 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.release.NewerReleaseException;
+import java.util.Optional;
+
+/** A message that is malformed, out of range, or of an unknown type or version. */
+public class MessageFormatException extends Exception {
+  /** Takes a one-line reason, which must not quote the whole message. */
+  public MessageFormatException(String reason) {
+    super(reason);
+  }
+
+  public MessageFormatException(String reason, Throwable cause) {
+    super(reason, cause);
+  }
+
+  /** Present if the message is not malformed, but needs a newer release. */
+  public Optional<NewerReleaseException> newer() {
+    return NewerReleaseException.in(this);
+  }
+}

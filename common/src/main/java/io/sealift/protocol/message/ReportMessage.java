@@ -1,0 +1,241 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AgentId;
+import io.sealift.model.AttemptId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A report from an agent, on the topic {@code sealift.reports.<region>} of its region. Every number
+ * is a total, so repeated, late or reordered messages do no harm.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface ReportMessage extends RegionMessage {
+  AgentId agentId();
+
+  /** A report about one attempt at a task. */
+  sealed interface AttemptReport extends ReportMessage {
+    /** The task as it was published. */
+    TaskHead head();
+
+    AttemptId attempt();
+
+    @Override
+    default RegionId region() {
+      return head().region();
+    }
+  }
+
+  /** All attempts that an agent is running. Sent every two seconds while there are any. */
+  record AttemptsRunning(AgentId agentId, RegionId region, List<RunningAttempt> attempts)
+      implements ReportMessage {
+    private static final int MOST = 100;
+
+    public AttemptsRunning {
+      attempts = List.copyOf(attempts);
+      if (attempts.size() > MOST) {
+        throw new IllegalArgumentException("an agent runs at most 100 attempts");
+      }
+      if (attempts.stream().anyMatch(attempt -> !attempt.head().region().equals(region))) {
+        throw new IllegalArgumentException("an agent runs only attempts of region " + region);
+      }
+    }
+  }
+
+  /** An attempt that has not ended. {@code bytesDone} counts plain bytes. */
+  record RunningAttempt(TaskHead head, AttemptId attempt, long bytesDone) {
+    public RunningAttempt {
+      if (bytesDone < 0) {
+        throw new IllegalArgumentException("bytes done must be 0 or more: " + bytesDone);
+      }
+    }
+  }
+
+  /** The attempt failed. {@code reason} is one line for users, without secrets. */
+  record AttemptFailed(
+      TaskHead head, AttemptId attempt, AgentId agentId, FailureCode code, Quotation reason)
+      implements AttemptReport {}
+
+  /** Preflight succeeded. */
+  record TargetPrepared(
+      TaskHead head, AttemptId attempt, AgentId agentId, List<PreparedSnapshot> snapshots)
+      implements AttemptReport {
+    public TargetPrepared {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /**
+   * A segment's file is durable.
+   *
+   * @param transferredBytes how many bytes the region received for this segment; less than the
+   *     segment has if an older version of the disk contains some of its blocks
+   * @param times how long the stages of the attempt took; only for copied segments
+   */
+  record SegmentSealed(
+      TaskHead head,
+      AttemptId attempt,
+      AgentId agentId,
+      SnapshotId snapshotId,
+      SegmentReceipt receipt,
+      long transferredBytes,
+      Optional<StageTimes> times)
+      implements AttemptReport {
+    public SegmentSealed {
+      if (transferredBytes < 0 || transferredBytes > SegmentReceipt.MAX_BYTES) {
+        throw new IllegalArgumentException("transferred bytes out of range: " + transferredBytes);
+      }
+    }
+
+    /** The report of an import, for which all plain bytes were received. */
+    public SegmentSealed(
+        TaskHead head,
+        AttemptId attempt,
+        AgentId agentId,
+        SnapshotId snapshotId,
+        SegmentReceipt receipt) {
+      this(head, attempt, agentId, snapshotId, receipt, receipt.plainBytes(), Optional.empty());
+    }
+  }
+
+  /** The manifests of all the target's snapshots are durable. */
+  record TargetCommitted(
+      TaskHead head, AttemptId attempt, AgentId agentId, List<CommittedSnapshot> snapshots)
+      implements AttemptReport {
+    public TargetCommitted {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /** The store no longer holds anything of these snapshots. */
+  record SnapshotsDeleted(
+      TaskHead head, AttemptId attempt, AgentId agentId, List<SnapshotId> snapshots)
+      implements AttemptReport {
+    public SnapshotsDeleted {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /** The check has ended. A snapshot without a problem is intact. */
+  record SnapshotsVerified(
+      TaskHead head,
+      AttemptId attempt,
+      AgentId agentId,
+      long blocks,
+      long plainBytes,
+      List<SnapshotProblem> problems)
+      implements AttemptReport {
+    public static final int MAX_PROBLEMS = 100;
+
+    public SnapshotsVerified {
+      problems = problems.stream().limit(MAX_PROBLEMS).toList();
+    }
+  }
+
+  /**
+   * The described state of the key is durable. Also sent for keys that a region creates by itself,
+   * with a task id from the agent.
+   */
+  record KeyChanged(TaskHead head, AttemptId attempt, AgentId agentId, KeyDescription key)
+      implements AttemptReport {}
+
+  /**
+   * Some of the region's keys, and some of the snapshots in its store. The pages of an attempt are
+   * in the order of the snapshots' ids. Each snapshot is either in {@code snapshots} or in {@code
+   * problems}.
+   *
+   * @param after the last snapshot before this page. The store has no other snapshot between that
+   *     one and the last one of this page
+   */
+  record ManifestPage(
+      TaskHead head,
+      AttemptId attempt,
+      AgentId agentId,
+      Optional<SnapshotId> after,
+      List<KeyDescription> keys,
+      List<FoundSnapshot> snapshots,
+      List<ManifestProblem> problems)
+      implements AttemptReport {
+    public ManifestPage {
+      keys = List.copyOf(keys);
+      snapshots = List.copyOf(snapshots);
+      problems = List.copyOf(problems);
+    }
+  }
+
+  /**
+   * All keys and all snapshots of the region were reported before.
+   *
+   * @param last the last snapshot in the store
+   */
+  record ManifestsRead(TaskHead head, AttemptId attempt, AgentId agentId, Optional<SnapshotId> last)
+      implements AttemptReport {}
+
+  /**
+   * The snapshots in the region's store that have no manifest. The engine decides which of them to
+   * delete. If there are too many for one report, the rest follows when the first ones are deleted.
+   */
+  record StoreInventory(AgentId agentId, RegionId region, List<SnapshotId> uncommitted)
+      implements ReportMessage {
+    public static final int MAX_SNAPSHOTS = 10_000;
+
+    public StoreInventory {
+      uncommitted = uncommitted.stream().limit(MAX_SNAPSHOTS).toList();
+    }
+  }
+
+  /**
+   * An entry of the site's view that names a higher version than its own, for example a deleted
+   * one. No manifest may have that number, so the agent sends such entries before {@link
+   * ManifestsRead}.
+   *
+   * @param entry the text of a signed image
+   */
+  record NumberSeen(AgentId agentId, RegionId region, String entry, String signature)
+      implements ReportMessage {}
+
+  /**
+   * A list of revocations in the site's view. The agent sends each before {@link ManifestsRead}.
+   */
+  record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
+      implements ReportMessage {}
+
+  /** An export could not read a segment of the region's store. The engine orders a check of it. */
+  record DamageSuspected(AgentId agentId, RegionId region, SnapshotId snapshotId, int segment)
+      implements ReportMessage {}
+
+  /**
+   * An agent has compared its key ring with the directives. It repeats the report while they
+   * differ.
+   *
+   * @param givenUpAt the time in the directives. A report from before a later give-up is ignored
+   * @param ring empty if the agent finds no ring, or cannot open it
+   * @param problem one line: why the agent cannot use its ring at all
+   * @param stopping whether the agent does not start because of the problem
+   * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its
+   *     ring
+   * @param hasSnapshots whether the store has any. Any report may be the first one that a new
+   *     journal gets
+   */
+  @RecordBuilder
+  record KeyRingChecked(
+      AgentId agentId,
+      RegionId region,
+      Optional<Instant> givenUpAt,
+      Optional<KeyRingFindings> ring,
+      Optional<Quotation> problem,
+      boolean stopping,
+      Optional<String> backupSigner,
+      boolean hasSnapshots)
+      implements ReportMessage, ReportMessageKeyRingCheckedBuilder.With {
+    public KeyRingChecked {
+      backupSigner = backupSigner.map(key -> ForeignText.of(key, 100));
+    }
+  }
+}

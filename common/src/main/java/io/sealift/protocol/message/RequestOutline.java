@@ -1,0 +1,56 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.model.RequestToken;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * The parts of a record on {@code sealift.copy-requests} that can be read even if the rest is
+ * invalid.
+ *
+ * @param cancels whether the record is meant as a {@link CancelRequest}
+ * @param token present only if it is valid, because an event must not repeat arbitrary text
+ */
+public record RequestOutline(boolean cancels, Optional<RequestToken> token) {
+  /** The largest request, in Kafka as in the API. */
+  public static final int MAX_BYTES = 64 << 10;
+
+  private static final RequestOutline NOTHING = new RequestOutline(false, Optional.empty());
+
+  /** Finds nothing if the value is no JSON object, or is too large. */
+  public static RequestOutline of(byte[] value) {
+    if (value.length > MAX_BYTES) {
+      return NOTHING;
+    }
+    try {
+      JsonNode fields = StrictJson.mapper().readTree(value);
+      return new RequestOutline(
+          fields.has("cancel"),
+          Optional.ofNullable(fields.path("requestToken").textValue())
+              .flatMap(RequestOutline::validToken));
+    } catch (IOException e) {
+      return NOTHING;
+    }
+  }
+
+  /**
+   * Reads a cancel. Empty for any other record.
+   *
+   * @throws MessageFormatException if the record is meant as a cancel, but is not valid
+   */
+  public static Optional<CancelRequest> cancelIn(byte[] value) throws MessageFormatException {
+    return of(value).cancels()
+        ? Optional.of(JsonMessageCodec.of(CancelRequest.class).decode(value))
+        : Optional.empty();
+  }
+
+  /** Returns the text as a token, if it is a valid one. */
+  public static Optional<RequestToken> validToken(String text) {
+    try {
+      return Optional.of(new RequestToken(text));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.CopyJobId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+
+/**
+ * The manifest of a snapshot and a range of its segments, to be checked for damage.
+ *
+ * @param manifestDigest SHA-256 of the manifest file, from the journal
+ * @param digest the bytes that the snapshot must have
+ * @param endSegment the first segment after the range
+ */
+public record SnapshotCheck(
+    SnapshotId snapshotId,
+    String manifestDigest,
+    DiskDigest digest,
+    int firstSegment,
+    int endSegment) {
+  /** Takes the place of a job's id in the tasks of a region's scrub. They use no agent's slot. */
+  public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
+
+  public static SnapshotCheck of(CommittedSnapshot snapshot, DiskDigest digest) {
+    return of(snapshot, digest, 0, snapshot.segments().length());
+  }
+
+  public static SnapshotCheck of(
+      CommittedSnapshot snapshot, DiskDigest digest, int firstSegment, int endSegment) {
+    return new SnapshotCheck(
+        snapshot.snapshotId(), snapshot.manifestDigest(), digest, firstSegment, endSegment);
+  }
+
+  public boolean covers(int segment) {
+    return segment >= firstSegment && segment < endSegment;
+  }
+}

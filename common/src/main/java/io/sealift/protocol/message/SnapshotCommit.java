@@ -1,0 +1,19 @@
+package io.sealift.protocol.message;
+
+import java.util.List;
+
+/**
+ * One snapshot to commit: its plan, its key, and the file of each segment that holds data, in
+ * ascending order.
+ *
+ * @param catalog goes into the manifest
+ */
+public record SnapshotCommit(
+    SnapshotPlan plan,
+    PreparedSnapshot prepared,
+    List<SegmentFileName> segments,
+    CatalogText catalog) {
+  public SnapshotCommit {
+    segments = List.copyOf(segments);
+  }
+}

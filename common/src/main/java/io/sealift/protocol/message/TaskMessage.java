@@ -1,0 +1,175 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.SnapshotId;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A task on {@code sealift.copy-tasks.<region>}. The engine's owner writes it, and one of the
+ * region's agents works on it.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface TaskMessage {
+  TaskHead head();
+
+  /**
+   * Preflight: check the key, the space and the source, and create the snapshots' directories and
+   * data keys.
+   *
+   * @param account the account that requested the target; it must own a customer key
+   * @param spaceBytes the most bytes that the target will store
+   * @param grantTickets the ticket for each snapshot, in the order of {@code snapshots}; empty for
+   *     an import
+   */
+  record PrepareTarget(
+      TaskHead head,
+      AccountId account,
+      KeyReference key,
+      long spaceBytes,
+      List<SnapshotPlan> snapshots,
+      List<String> grantTickets)
+      implements TaskMessage {
+    public PrepareTarget {
+      snapshots = List.copyOf(snapshots);
+      grantTickets = List.copyOf(grantTickets);
+    }
+
+    // Omits the tickets, which must not be logged.
+    @Override
+    public String toString() {
+      return "prepare target: " + head;
+    }
+  }
+
+  /**
+   * Copy one segment into this region.
+   *
+   * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
+   * @param grantTicket for the source's data key
+   * @param base an older version of the disk in this region. Its equal blocks are not transferred.
+   *     If it cannot be used, the whole segment is transferred
+   * @param patch present if the changed blocks may come as a patch against the base
+   */
+  @RecordBuilder
+  record CopySegment(
+      TaskHead head,
+      SnapshotPlan snapshot,
+      PreparedSnapshot prepared,
+      int segment,
+      String sourceDigest,
+      String pullTicket,
+      String grantTicket,
+      Transfer transfer,
+      Optional<SnapshotId> base,
+      Optional<Patch> patch)
+      implements TaskMessage, TaskMessageCopySegmentBuilder.With {
+    /** Returns the same task, for which all blocks are transferred. */
+    public CopySegment withoutBase() {
+      return withBase(Optional.empty());
+    }
+
+    // Omits the tickets, which must not be logged.
+    @Override
+    public String toString() {
+      return "copy segment: " + head;
+    }
+  }
+
+  /**
+   * The patch of a {@link CopySegment}.
+   *
+   * @param sourceHasBase whether the patch may use any bytes of the base, because the source may
+   *     read it anyway
+   * @param isPassedOn whether the region is a hub, and keeps the patch for its sites
+   */
+  record Patch(boolean sourceHasBase, boolean isPassedOn) {}
+
+  /** Write the manifests of all the target's snapshots. */
+  record CommitTarget(TaskHead head, List<SnapshotCommit> snapshots) implements TaskMessage {
+    public CommitTarget {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /**
+   * Delete these snapshots from the region's store.
+   *
+   * @param unfinished those of them that must stay if they have a manifest
+   */
+  record DeleteSnapshots(TaskHead head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
+      implements TaskMessage {
+    public DeleteSnapshots {
+      snapshots = List.copyOf(snapshots);
+      unfinished = List.copyOf(unfinished);
+    }
+  }
+
+  /**
+   * Read these parts of snapshots from the store, and report the files and blocks that are damaged.
+   *
+   * @param maxBytesPerSecond absent for no limit
+   */
+  record VerifySnapshots(
+      TaskHead head, List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond)
+      implements TaskMessage {
+    public VerifySnapshots {
+      snapshots = List.copyOf(snapshots);
+    }
+  }
+
+  /**
+   * Create a customer key or change it. Creating an existing key changes nothing.
+   *
+   * @param description only for {@code CREATE} and {@code DESCRIBE}
+   * @param deletionDays only for {@code SCHEDULE_DELETION}: 7 to 366 days
+   * @param rotationSeconds only for {@code CREATE} and {@code SET_ROTATION}: time between two
+   *     automatic rotations; absent for none
+   */
+  record ChangeKey(
+      TaskHead head,
+      KeyAction action,
+      KeyId keyId,
+      AccountId account,
+      String description,
+      Optional<Integer> deletionDays,
+      Optional<Long> rotationSeconds)
+      implements TaskMessage {}
+
+  /**
+   * Report all keys of the key service and all snapshots in the region's store, in the order of
+   * their ids. Changes nothing.
+   *
+   * @param after the last snapshot that was already reported
+   */
+  record ReadManifests(TaskHead head, Optional<SnapshotId> after) implements TaskMessage {}
+
+  /**
+   * A task that only a newer release can do. It is never written.
+   *
+   * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
+   */
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
+  record UnknownTask(TaskHead head, String needs) implements TaskMessage {}
+
+  /** What {@link ChangeKey} does. */
+  enum KeyAction {
+    CREATE,
+    ENABLE,
+    DISABLE,
+    SCHEDULE_DELETION,
+    CANCEL_DELETION,
+    ROTATE,
+    SET_ROTATION,
+    DESCRIBE;
+
+    /** Whether the key cannot be used afterwards. */
+    public boolean withdraws() {
+      return this == DISABLE || this == SCHEDULE_DELETION;
+    }
+  }
+}

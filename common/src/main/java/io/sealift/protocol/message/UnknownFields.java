@@ -1,0 +1,26 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.Map;
+
+/** Keeps what a newer release has added to a file that this release changes. */
+public final class UnknownFields {
+  private UnknownFields() {}
+
+  /**
+   * Returns the JSON of the value, with the unknown fields of the older text. If a field's value
+   * changes, the unknown fields inside it are dropped, because they describe the older value.
+   */
+  public static byte[] keep(byte[] older, Record value) throws IOException {
+    JsonNode known = StrictJson.mapper().valueToTree(PeerJson.read(older, value.getClass()));
+    ObjectNode changed = StrictJson.mapper().valueToTree(value);
+    for (Map.Entry<String, JsonNode> field : StrictJson.mapper().readTree(older).properties()) {
+      if (known.path(field.getKey()).equals(changed.path(field.getKey()))) {
+        changed.set(field.getKey(), field.getValue());
+      }
+    }
+    return StrictJson.bytes(changed);
+  }
+}

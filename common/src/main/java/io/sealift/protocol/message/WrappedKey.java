@@ -1,0 +1,37 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.KeyId;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
+/**
+ * A data key that was wrapped by a key of one region's key service. It can be unwrapped only there,
+ * and only with the same context.
+ *
+ * @param keyId the wrapping key
+ * @param keyVersion the version of the wrapping key, from 1
+ * @param blob the wrapped key, or Vault's ciphertext of it, in base64; at most 4096 characters
+ */
+public record WrappedKey(KeyId keyId, int keyVersion, String blob) {
+  /** Starts each ciphertext of Vault's transit engine. Its 6 bytes need no padding in base64. */
+  public static final String VAULT_START = "vault:";
+
+  private static final String VAULT_START_BASE64 =
+      Base64.getEncoder().encodeToString(VAULT_START.getBytes(StandardCharsets.US_ASCII));
+  private static final int MAX_BLOB_CHARACTERS = 4096;
+
+  public WrappedKey {
+    if (keyVersion < 1) {
+      throw new IllegalArgumentException("key version must be 1 or more: " + keyVersion);
+    }
+    if (blob.isEmpty() || blob.length() > MAX_BLOB_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "wrapped key must have 1 to 4096 characters: " + blob.length());
+    }
+  }
+
+  /** Whether Vault has wrapped the key once more, so that the key ring alone cannot unwrap it. */
+  public boolean needsVault() {
+    return blob.startsWith(VAULT_START_BASE64);
+  }
+}

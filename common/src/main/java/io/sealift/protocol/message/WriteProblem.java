@@ -1,0 +1,39 @@
+package io.sealift.protocol.message;
+
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import io.sealift.model.WriteRefusal;
+
+/**
+ * Where and why an agent cannot write. It has no free text, so that the cause also reaches metrics
+ * and chats, which get no words of a site.
+ */
+public record WriteProblem(Target target, WriteRefusal cause) {
+  /** The places that an agent writes, the most important first. They may share one disk. */
+  public enum Target {
+    BUCKET,
+    /** With a bucket, this directory holds the scratch files and the saved view. */
+    STORE,
+    KEY_RING,
+    AUDIT_LOG,
+    /** Only a newer release knows it. */
+    @JsonEnumDefaultValue
+    OTHER
+  }
+
+  /** For example "the disk of its store is read-only". */
+  public String words() {
+    return switch (target) {
+          case BUCKET -> "its bucket";
+          case STORE -> "the disk of its store";
+          case KEY_RING -> "the disk of its key ring";
+          case AUDIT_LOG -> "the disk of its audit log";
+          case OTHER -> "a part of its storage";
+        }
+        + switch (cause) {
+          case READ_ONLY -> " is read-only";
+          case FULL -> " is full";
+          case DENIED -> " denies the agent's writes";
+          case OTHER -> " takes no writes";
+        };
+  }
+}

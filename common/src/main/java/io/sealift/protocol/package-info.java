@@ -1,8 +1,0 @@
-/**
- * The messages that roles exchange over Kafka and the agents' ports, and their JSON codec. Each
- * topic has one sealed family. Does not use Kafka's clients.
- */
-@NullMarked
-package io.sealift.protocol;
-
-import org.jspecify.annotations.NullMarked;

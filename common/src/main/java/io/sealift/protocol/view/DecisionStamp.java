@@ -1,0 +1,21 @@
+package io.sealift.protocol.view;
+
+/**
+ * Orders the decisions about one name. It is the same for all regions and accounts.
+ *
+ * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970. A
+ *     restore forgets decisions, so the sequence alone could go back
+ * @param sequence grows with each decision within one journal
+ */
+public record DecisionStamp(long journal, long sequence) implements Comparable<DecisionStamp> {
+  @Override
+  public int compareTo(DecisionStamp other) {
+    return journal == other.journal
+        ? Long.compare(sequence, other.sequence)
+        : Long.compare(journal, other.journal);
+  }
+
+  public boolean isBefore(DecisionStamp other) {
+    return compareTo(other) < 0;
+  }
+}

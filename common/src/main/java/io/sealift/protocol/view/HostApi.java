@@ -1,0 +1,123 @@
+package io.sealift.protocol.view;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Empty;
+import io.sealift.protocol.api.ErrorJson;
+import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.WrappedKey;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TextVerifier;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What an agent answers to the hosts of its site, at its control port. All requests but the first
+ * carry a {@link HostProof} in place of a ticket, as do the requests for blocks. A refusal is an
+ * {@link ErrorJson}.
+ */
+public final class HostApi {
+  public static final ApiRoute<Empty, Greeting> GREET =
+      ApiRoute.get("/v1/site/greeting", Greeting.class);
+  public static final ApiRoute<ImageChoice, SiteImages> FIND_IMAGES =
+      ApiRoute.post("/v1/site/images", SiteImages.class);
+  public static final ApiRoute<NewDiskKey, DiskPassphrase> CREATE_DISK_KEY =
+      ApiRoute.post("/v1/site/disk-keys", DiskPassphrase.class);
+  public static final ApiRoute<DiskKey, DiskPassphrase> UNWRAP_DISK_KEY =
+      ApiRoute.post("/v1/site/disk-keys/unwrap", DiskPassphrase.class);
+
+  /**
+   * An agent's certificate is new at each start, and its dates mean nothing at a site with a wrong
+   * clock. So the agent signs it with its lasting key, which hosts have saved.
+   *
+   * @param challenge for a proof, which this agent accepts for 30 minutes. A host signs it only if
+   *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
+   * @param alone present while no coordinator is heard
+   */
+  public record Greeting(
+      String certificateSha256,
+      String signature,
+      String challenge,
+      Optional<Alone> alone,
+      Optional<Integer> blockPort) {
+    private static final String PURPOSE = "sealift/1/agent-certificate";
+
+    /** The doctor needs this port before any transfer. */
+    public Greeting withBlockPort(int port) {
+      return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
+    }
+
+    public static String sign(TextSigner agent, RegionId region, String certificateSha256) {
+      return agent.sign(PURPOSE, region + "\n" + certificateSha256);
+    }
+
+    /** Whether the agent with this lasting key has signed it. False for a malformed key. */
+    public boolean isOf(RegionId region, String agentKey) {
+      try {
+        return TextVerifier.of(List.of(agentKey))
+            .verifies(PURPOSE, region + "\n" + certificateSha256, signature);
+      } catch (IllegalArgumentException e) {
+        return false;
+      }
+    }
+  }
+
+  /**
+   * A site that hears no coordinator.
+   *
+   * @param since when it last heard one, by the coordinator's clock
+   */
+  public record Alone(Instant since) {}
+
+  /**
+   * Without a field, it means all images that the access key may see.
+   *
+   * @param name the name of the versions, of any owner
+   */
+  public record ImageChoice(Optional<String> name, Optional<ImageId> imageId) {}
+
+  /**
+   * The images that match.
+   *
+   * @param transfer as in {@link HostKey}
+   */
+  public record SiteImages(List<SignedImage> images, String transfer, Optional<Alone> alone) {}
+
+  /**
+   * Asks for the passphrase of a new disk. The image need not be at the site yet.
+   *
+   * @param diskId chosen by the host
+   * @param owner the account of the image
+   * @param name the name of the image's versions; it must be in the access key's scope
+   * @param key the name or id of a key of the caller's account, or {@code service}
+   */
+  public record NewDiskKey(UUID diskId, AccountId owner, String name, String key) {}
+
+  /**
+   * A wrapped passphrase. Only the host stores it. It opens only in its region, for the same
+   * account, and if no field was changed.
+   */
+  public record DiskKey(UUID diskId, AccountId owner, String name, WrappedKey wrappedKey) {}
+
+  /**
+   * A passphrase, plain and wrapped.
+   *
+   * @param passphrase 44 characters, which LUKS takes as they are
+   */
+  public record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {
+    public DiskPassphrase {
+      keyName = Quotation.value(keyName);
+    }
+
+    @Override
+    public String toString() {
+      return "DiskPassphrase[redacted]";
+    }
+  }
+
+  private HostApi() {}
+}

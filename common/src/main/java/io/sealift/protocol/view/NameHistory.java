@@ -1,0 +1,29 @@
+package io.sealift.protocol.view;
+
+import java.util.List;
+
+/**
+ * The decisions about a name that a following host needs. Only the entry of a region's latest
+ * version has them, because an agent could combine several entries of different times.
+ *
+ * @param stamp of the last decision
+ * @param withdrawn the numbers of the withdrawn versions, also of deleted ones
+ * @param takenBackUpTo the highest version that was rolled back or deleted while no newer one was
+ *     released; 0 if there is none
+ * @param standing the versions after the entry's own, up to that one, that are not taken back
+ */
+public record NameHistory(
+    DecisionStamp stamp, List<Integer> withdrawn, int takenBackUpTo, List<Integer> standing) {
+  /**
+   * Whether a version after the entry's own is withdrawn, deleted, or skipped by a rollback. False
+   * for a version that the entry does not know.
+   */
+  public boolean hasTakenBack(int number) {
+    return withdrawn.contains(number) || (number <= takenBackUpTo && !standing.contains(number));
+  }
+
+  /** Returns the highest number that was taken back; 0 if there is none. */
+  public int highestTakenBack() {
+    return withdrawn.stream().reduce(takenBackUpTo, Math::max);
+  }
+}

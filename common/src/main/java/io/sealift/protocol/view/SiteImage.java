@@ -1,0 +1,58 @@
+package io.sealift.protocol.view;
+
+import io.sealift.model.ImageId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.message.StrictJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A finished image of a site, as an account sees it. A site has one for each of its versions.
+ *
+ * @param image without holds
+ * @param geometries one for each disk
+ * @param latest whether the bare name means this image in its region
+ * @param notice for those who give the bare name: that the region is behind, or that a newer
+ *     version is on its way
+ * @param releasedLater for the latest image: the released versions that the region still lacks
+ * @param history only for the latest image
+ * @param replaces the failed or lost copies that linked disks may still name
+ * @param refusal why the image must not be read now
+ */
+public record SiteImage(
+    ImageJson image,
+    List<SnapshotGeometry> geometries,
+    Open<VersionJson.VersionState> state,
+    boolean latest,
+    Optional<String> notice,
+    List<Integer> releasedLater,
+    Optional<NameHistory> history,
+    List<ImageId> replaces,
+    Optional<Refusal> refusal) {
+  /** Whether a reader who names this id gets this image. */
+  public boolean hasId(ImageId id) {
+    return image.imageId().equals(id) || replaces.contains(id);
+  }
+
+  /** Returns the highest number of the image's name that this entry shows to be used. */
+  public int highestNumber() {
+    return Stream.concat(
+            releasedLater.stream(), history.map(NameHistory::highestTakenBack).stream())
+        .reduce(image.version(), Math::max);
+  }
+
+  /** Reads the text of a {@link SignedImage}. Empty if this release cannot read it. */
+  public static Optional<SiteImage> parse(String text) {
+    try {
+      return Optional.of(StrictJson.readLenient(text, SiteImage.class));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

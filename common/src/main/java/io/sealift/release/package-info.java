@@ -1,8 +1,0 @@
-/**
- * The releases of Sealift itself, and data that only a newer one can use. Releases of image
- * versions do not belong here.
- */
-@NullMarked
-package io.sealift.release;
-
-import org.jspecify.annotations.NullMarked;

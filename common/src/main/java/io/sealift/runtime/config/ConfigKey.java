@@ -1,0 +1,73 @@
+package io.sealift.runtime.config;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * One declared setting. A role declares its settings as constants:
+ *
+ * <pre>{@code
+ * static final ConfigKey<Integer> SLOTS =
+ *     ConfigKey.withDefault("agent.slots", ConfigType.integer(1, 256), "4", "How many attempts run at once.");
+ * }</pre>
+ *
+ * @param name lower-case words, joined by hyphens and dots
+ * @param defaultText the default, written as a user would write it
+ * @param meaning one or two sentences for the reference page
+ */
+public record ConfigKey<T>(
+    String name,
+    ConfigType<T> type,
+    boolean isRequired,
+    Optional<String> defaultText,
+    String meaning) {
+  private static final Pattern FORM = Pattern.compile("[a-z0-9]+([.-][a-z0-9]+)*");
+  private static final String FILE_SUFFIX = ".file";
+
+  public ConfigKey {
+    // Only a secret that may change at any time is declared by its file.
+    if (!FORM.matcher(name).matches()
+        || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
+      throw new IllegalArgumentException("not a name for a setting: " + name);
+    }
+    // Parse the default now, so that an invalid one is found when the class is loaded, not by a
+    // user.
+    if (defaultText.isPresent()) {
+      T unused = type.parser().apply(defaultText.get());
+    }
+  }
+
+  public static <T> ConfigKey<T> required(String name, ConfigType<T> type, String meaning) {
+    return new ConfigKey<>(name, type, true, Optional.empty(), meaning);
+  }
+
+  public static <T> ConfigKey<T> optional(String name, ConfigType<T> type, String meaning) {
+    return new ConfigKey<>(name, type, false, Optional.empty(), meaning);
+  }
+
+  /** A setting with a default, written as a user would write it. */
+  public static <T> ConfigKey<T> withDefault(
+      String name, ConfigType<T> type, String text, String meaning) {
+    return new ConfigKey<>(name, type, false, Optional.of(text), meaning);
+  }
+
+  /** The key for the path of a file that contains the value. */
+  public String fileName() {
+    return name + FILE_SUFFIX;
+  }
+
+  /** The environment variable, which overrides the configuration file. */
+  public String variable() {
+    return variable(name);
+  }
+
+  /** The environment variable for the path of a file that contains the value. */
+  public String fileVariable() {
+    return variable(fileName());
+  }
+
+  public static String variable(String name) {
+    return "SEALIFT_" + name.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+  }
+}

@@ -1,0 +1,45 @@
+package io.sealift.runtime.config;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The checked values of all declared settings. All texts were parsed before, so no value can be
+ * refused here.
+ */
+public final class ConfigValues {
+  private final Map<ConfigKey<?>, Object> values;
+  private final Set<ConfigKey<?>> setKeys;
+  private final Map<String, String> open;
+
+  ConfigValues(
+      Map<ConfigKey<?>, Object> values, Set<ConfigKey<?>> setKeys, Map<String, String> open) {
+    this.setKeys = Set.copyOf(setKeys);
+    this.values = Map.copyOf(values);
+    this.open = Map.copyOf(open);
+  }
+
+  /** The value of a setting that is required or has a default. */
+  public <T> T get(ConfigKey<T> key) {
+    return find(key)
+        .orElseThrow(
+            () ->
+                new IllegalStateException("%s is optional or not declared".formatted(key.name())));
+  }
+
+  @SuppressWarnings("unchecked") // The reader stored the value with the key's own type.
+  public <T> Optional<T> find(ConfigKey<T> key) {
+    return Optional.ofNullable((T) values.get(key));
+  }
+
+  /** Whether the user has set it, even to its default or to a wrong value. */
+  public boolean isSet(ConfigKey<?> key) {
+    return setKeys.contains(key);
+  }
+
+  /** The entries with the open prefix, without the prefix. They may contain secrets. */
+  public Map<String, String> open() {
+    return open;
+  }
+}

@@ -1,0 +1,17 @@
+package io.sealift.runtime.config;
+
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/** Recognizes addresses that only processes on this machine can reach. */
+public final class Loopback {
+  private static final Pattern FORM =
+      Pattern.compile("localhost|127\\.\\d{1,3}\\.\\d{1,3}\\.\\d{1,3}|\\[?(::|(0:){7})1]?");
+
+  private Loopback() {}
+
+  /** Does not resolve names. */
+  public static boolean isLoopback(String host) {
+    return FORM.matcher(host.toLowerCase(Locale.ROOT)).matches();
+  }
+}

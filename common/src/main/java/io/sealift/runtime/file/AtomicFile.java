@@ -1,0 +1,140 @@
+package io.sealift.runtime.file;
+
+import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.UntrustedPathException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Replaces whole files: a reader sees either the old or the new content. On return, the new content
+ * survives a power cut. If writing fails, the old content stays. A file must have only one writer
+ * at a time. Root gets an {@link UntrustedPathException} in a directory of another user.
+ */
+public final class AtomicFile {
+  /** Only the owner may read and write. */
+  public static final Set<PosixFilePermission> PRIVATE =
+      Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
+
+  private static final Set<PosixFilePermission> PUBLIC =
+      PosixFilePermissions.fromString("rw-r--r--");
+
+  private AtomicFile() {}
+
+  /** Writes the content of a file, and returns a result for the caller. */
+  @FunctionalInterface
+  public interface Content<T> {
+    /** Writes all bytes. Must not close the stream. */
+    T writeTo(OutputStream output) throws IOException;
+  }
+
+  public static <T> T writePrivate(Path file, Content<T> content) throws IOException {
+    return write(file, PRIVATE, content);
+  }
+
+  public static void writePrivate(Path file, byte[] bytes) throws IOException {
+    write(file, PRIVATE, bytes);
+  }
+
+  public static void writePrivate(Path file, String text) throws IOException {
+    write(file, PRIVATE, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  public static void writePublic(Path file, String text) throws IOException {
+    write(file, PUBLIC, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Creates a file that only its owner may read. Never replaces a file. */
+  public static void createPrivate(Path file, String text) throws IOException {
+    boolean unused =
+        create(
+            file,
+            text.getBytes(StandardCharsets.UTF_8),
+            PosixFilePermissions.asFileAttribute(PRIVATE));
+  }
+
+  /**
+   * Creates a file. Never replaces a file: if several processes create it at once, the first one
+   * wins.
+   *
+   * @return whether this process created the file
+   */
+  public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
+      throws IOException {
+    RootPaths.requireSafeLocation(Directories.of(file));
+    Path fresh = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
+    boolean first = true;
+    try {
+      writeFresh(fresh, output -> write(output, bytes), attributes);
+      Files.createLink(file, fresh);
+    } catch (FileAlreadyExistsException e) {
+      first = false;
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+    // Also if the file existed: the other process may have died before its own sync.
+    Directories.sync(Directories.of(file));
+    return first;
+  }
+
+  private static int write(OutputStream output, byte[] bytes) throws IOException {
+    output.write(bytes);
+    return bytes.length;
+  }
+
+  private static void write(Path file, Set<PosixFilePermission> mode, byte[] bytes)
+      throws IOException {
+    try {
+      write(file, mode, output -> write(output, bytes));
+    } catch (IOException e) {
+      throw Directories.named(file, "write", e);
+    }
+  }
+
+  private static <T> T write(Path file, Set<PosixFilePermission> mode, Content<T> content)
+      throws IOException {
+    RootPaths.requireSafeLocation(Directories.of(file));
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(fresh);
+    try {
+      // Other users can never read a private file, not even while it is written.
+      T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
+      // Only if needed, because FAT and some shares refuse each change of the mode.
+      if (!mode.equals(PRIVATE)) {
+        Files.setPosixFilePermissions(fresh, mode);
+      }
+      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Directories.sync(Directories.of(file));
+      return result;
+    } finally {
+      Files.deleteIfExists(fresh);
+    }
+  }
+
+  private static <T> T writeFresh(Path fresh, Content<T> content, FileAttribute<?>... attributes)
+      throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(
+            fresh, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
+      T result = content.writeTo(Channels.newOutputStream(channel));
+      try {
+        channel.force(true);
+      } catch (IOException e) {
+        throw Directories.named(fresh, "sync", e);
+      }
+      return result;
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.sealift.runtime.file;
+
+import io.sealift.security.signature.Hashes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Names this machine until its next boot. The kernel's boot id tells clones apart. The system's
+ * machine id tells system containers on one kernel apart. Docker containers have no separate
+ * machine id.
+ */
+public final class BootId {
+  /** 32 hexadecimal digits. Without Linux's {@code /proc}, it names only this process. */
+  public static final String OWN = compute();
+
+  private BootId() {}
+
+  private static String compute() {
+    String boot =
+        read("/proc/sys/kernel/random/boot_id").orElseGet(() -> UUID.randomUUID().toString());
+    return Hashes.shortName(
+        (boot + read("/etc/machine-id").orElse("")).getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static Optional<String> read(String file) {
+    try {
+      return Optional.of(Files.readString(Path.of(file)));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+}

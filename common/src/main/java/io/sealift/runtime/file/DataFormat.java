@@ -1,0 +1,73 @@
+package io.sealift.runtime.file;
+
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.PeerJson;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The format of a cluster's data. Stores, the journal, the embedded broker and backups carry this
+ * one number. A release reads all formats from that of 0.1.0 to its own. It refuses any other one
+ * before it writes.
+ */
+public final class DataFormat {
+  public static final int CURRENT = 2;
+
+  /** The format of 0.1.0. Never raise it. */
+  private static final int OLDEST = 2;
+
+  /** Data has another format. This is no damage, so nothing may repair or replace the data. */
+  public static final class OtherFormatException extends IOException {
+    public OtherFormatException(String subject, int found) {
+      super(
+          "%s has %s data format (%d, not %d), and was not changed: use the release that wrote it"
+              .formatted(subject, found < CURRENT ? "an older" : "a newer", found, CURRENT));
+    }
+
+    public OtherFormatException(String subject, NewerReleaseException newer) {
+      super("%s %s, and was not changed".formatted(subject, newer.getMessage()), newer);
+    }
+  }
+
+  private DataFormat() {}
+
+  /** Whether this release reads the format. */
+  public static boolean isKnown(int format) {
+    return format >= OLDEST && format <= CURRENT;
+  }
+
+  /** Like {@link #require(String, int)}, for data whose JSON may name the release that it needs. */
+  public static void require(String subject, int found, byte[] json) throws IOException {
+    try {
+      PeerJson.requireRelease(json);
+    } catch (NewerReleaseException e) {
+      throw new OtherFormatException(subject, e);
+    }
+    require(subject, found);
+  }
+
+  /** Refuses an unknown format. The subject names the data and its place. */
+  public static void require(String subject, int found) throws OtherFormatException {
+    if (!isKnown(found)) {
+      throw new OtherFormatException(subject, found);
+    }
+  }
+
+  /** Throws the refusal that has caused this failure. Does nothing for any other failure. */
+  public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
+    Optional<OtherFormatException> refusal = refusalIn(failure);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /** Returns the refusal that has caused this failure, if there is one. */
+  public static Optional<OtherFormatException> refusalIn(Throwable failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(OtherFormatException.class::isInstance)
+        .map(OtherFormatException.class::cast)
+        .findFirst();
+  }
+}

@@ -1,0 +1,252 @@
+package io.sealift.runtime.file;
+
+import io.sealift.model.WriteRefusal;
+import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.UntrustedPathException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates, deletes and syncs directories, so that their entries survive a power cut. Root gets an
+ * {@link UntrustedPathException} for a directory of another user.
+ */
+public final class Directories {
+  public static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rwx------");
+
+  private Directories() {}
+
+  /** Says why a path is no regular file. A closed directory hides whether the file exists. */
+  public static String whyNoFile(Path path) {
+    return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
+  }
+
+  /**
+   * Makes the directory's entries durable: names that were added, replaced or removed. Also call
+   * this before you rely on an existing entry: its writer may have died before its own sync. Does
+   * nothing on a file system that has no such sync, like some network shares.
+   */
+  public static void sync(Path directory) throws IOException {
+    try {
+      syncStrictly(directory);
+    } catch (FileSystemException e) {
+      // Java gives no error number. This is the text of EINVAL.
+      if (!String.valueOf(e.getReason()).endsWith("Invalid argument")) {
+        throw e;
+      }
+    }
+  }
+
+  /** Like {@link #sync}, but fails without support. For the only copy of images or keys. */
+  public static void syncStrictly(Path directory) throws IOException {
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
+    } catch (IOException e) {
+      throw named(directory, "sync", e);
+    }
+  }
+
+  /**
+   * Like {@link #syncStrictly}, for a caller that must still read a disk that takes no writes.
+   * After an error, ext4 refuses even a sync. Returns false then.
+   */
+  public static boolean syncIfWritable(Path directory) throws IOException {
+    try {
+      syncStrictly(directory);
+      return true;
+    } catch (IOException e) {
+      if (WriteRefusal.ofDisk(e).isEmpty() && Files.isWritable(directory)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Adds the path and the operation to a failure that has only the system's text. */
+  static IOException named(Path path, String operation, IOException failure) {
+    if (failure.getClass() != IOException.class) {
+      return failure;
+    }
+    String reason = "cannot %s it: %s".formatted(operation, failure.getMessage());
+    return (IOException) new FileSystemException(path.toString(), null, reason).initCause(failure);
+  }
+
+  /** Makes all files and directories below this one durable. */
+  public static void syncAll(Path directory) throws IOException {
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            if (attributes.isRegularFile()) {
+              syncStrictly(file);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException problem)
+              throws IOException {
+            if (problem instanceof NoSuchFileException) {
+              // The file was deleted after it was listed.
+              return FileVisitResult.CONTINUE;
+            }
+            throw problem;
+          }
+
+          @Override
+          public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException problem)
+              throws IOException {
+            if (problem != null) {
+              throw problem;
+            }
+            sync(visited);
+            return FileVisitResult.CONTINUE;
+          }
+        });
+  }
+
+  /** Returns the directory's entries, sorted. Empty if there is no such directory. */
+  public static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
+  /** Deletes the directory with its content, if it exists. */
+  public static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    RootPaths.requireSafeLocation(directory);
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  /** Whether users other than the owner have any permission on the file or directory. */
+  public static boolean isOpenToOthers(Path file) throws IOException {
+    return !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file));
+  }
+
+  /**
+   * Whether the file exists, and belongs to another user than this process. A link counts itself.
+   * Unlike {@link #isOwn}, it writes nothing. So it is safe in a directory that others can change.
+   */
+  public static boolean isForeign(Path file) throws IOException {
+    Path self = Path.of("/proc/self");
+    return Files.exists(self)
+        && Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+        && !Files.getOwner(self).equals(Files.getOwner(file, LinkOption.NOFOLLOW_LINKS));
+  }
+
+  /**
+   * Creates a directory that only its owner can use. If the directory exists, other users lose
+   * their permissions.
+   */
+  public static void createPrivate(Path directory) throws IOException {
+    create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    if (isOpenToOthers(directory)) {
+      Files.setPosixFilePermissions(directory, OWNER_ONLY);
+    }
+  }
+
+  /** Like {@link #createPrivate}, but an existing directory keeps its mode. */
+  public static void createMissingPrivate(Path directory) throws IOException {
+    try {
+      create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+    } catch (FileAlreadyExistsException e) {
+      // Java 17 also throws this for a link to a directory.
+      if (!Files.isDirectory(directory)) {
+        throw new IOException("cannot use %s: it is not a directory".formatted(e.getFile()), e);
+      }
+    }
+  }
+
+  /**
+   * Creates a missing directory and its parents so that all users can pass them, with any umask.
+   */
+  public static void createMissingPublic(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      createMissingPublic(of(directory));
+      create(directory);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+  }
+
+  /** Creates the directory and its missing parents, durably. */
+  public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
+    List<Path> changed = new ArrayList<>();
+    @Nullable Path missing = directory.toAbsolutePath().normalize();
+    while (missing != null && !Files.exists(missing)) {
+      missing = missing.getParent();
+      if (missing != null) {
+        changed.add(missing);
+      }
+    }
+    RootPaths.requireSafeLocation(directory);
+    Files.createDirectories(directory, attributes);
+    // In a directory like /tmp, another user may have been faster.
+    RootPaths.requireSafeLocation(directory);
+    for (Path parent : changed) {
+      sync(parent);
+    }
+  }
+
+  /**
+   * Whether a file belongs to the user of this process, and is no link. Java knows that user only
+   * by a name, which a container may lack. And some file systems give all new files to another
+   * user. So this compares with a new file.
+   *
+   * @param directory a writable directory in the same file system
+   */
+  public static boolean isOwn(Path file, Path directory) throws IOException {
+    Path own = Files.createTempFile(directory, ".sealift", "");
+    try {
+      return !Files.isSymbolicLink(file)
+          && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own));
+    } finally {
+      Files.delete(own);
+    }
+  }
+
+  public static Path of(Path file) {
+    return file.toAbsolutePath().resolveSibling("");
+  }
+
+  /** Says what has failed. Java's message for a missing or forbidden file is only its path. */
+  public static String reason(IOException failure) {
+    if (failure instanceof AccessDeniedException denied) {
+      return denied.getFile() + ": permission denied";
+    }
+    return failure instanceof NoSuchFileException missing
+        ? missing.getFile() + ": no such file or directory"
+        : String.valueOf(failure.getMessage());
+  }
+}

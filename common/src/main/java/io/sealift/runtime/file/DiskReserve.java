@@ -1,0 +1,81 @@
+package io.sealift.runtime.file;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Free space that a writer must leave on its disk, so that other programs can continue to work.
+ * Safe for use by many threads.
+ */
+public final class DiskReserve {
+  private static final long MEBIBYTE = 1 << 20;
+
+  private final Path directory;
+  private final long bytes;
+
+  /**
+   * Creates a reserve on the disk of this directory.
+   *
+   * @param bytes how much must stay free
+   * @throws IOException if the disk does not answer
+   */
+  public DiskReserve(Path directory, long bytes) throws IOException {
+    this.directory = directory;
+    this.bytes = bytes;
+    long unused = usableBytes();
+  }
+
+  /** {@code FileStore} would read the list of mounts, which a chroot may lack. */
+  private long usableBytes() throws IOException {
+    long free = directory.toFile().getUsableSpace();
+    if (free == 0 && totalBytes() == 0) {
+      throw new IOException("the disk of %s does not answer".formatted(directory));
+    }
+    return free;
+  }
+
+  /** Number of bytes that may still be written. 0 if only the reserve is left. */
+  public long freeBytes() throws IOException {
+    return Math.max(0, usableBytes() - bytes);
+  }
+
+  public long reserveBytes() {
+    return bytes;
+  }
+
+  public long totalBytes() {
+    return directory.toFile().getTotalSpace();
+  }
+
+  /** Number of bytes that are free, with the reserve. */
+  public long allFreeBytes() throws IOException {
+    return usableBytes();
+  }
+
+  /** Describes the shortage, if only the reserve is left. */
+  public Optional<String> shortage() {
+    try {
+      long free = usableBytes();
+      return free > bytes
+          ? Optional.empty()
+          : Optional.of(
+              "no space left on the disk of %s: %d MiB are free, and %d MiB must stay free"
+                  .formatted(directory, free / MEBIBYTE, bytes / MEBIBYTE));
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Fails if only the reserve is left.
+   *
+   * @throws IOException with the text of {@link #shortage}
+   */
+  public void require() throws IOException {
+    Optional<String> shortage = shortage();
+    if (shortage.isPresent()) {
+      throw new IOException(shortage.get());
+    }
+  }
+}

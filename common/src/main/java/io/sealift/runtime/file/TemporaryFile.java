@@ -1,0 +1,99 @@
+package io.sealift.runtime.file;
+
+import io.sealift.runtime.privilege.RootPaths;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/**
+ * A file that only this process and its children can open. On Linux it has no name, so its space is
+ * freed however the process ends. On other systems, {@link #close} deletes it.
+ */
+public final class TemporaryFile implements AutoCloseable {
+  /** Space that must stay free, because a foreign file may hold more than fits. */
+  private static final long FREE_BYTES = 64L << 20;
+
+  private final FileChannel channel;
+  private final Path name;
+  private final Optional<Path> descriptor;
+
+  private TemporaryFile(FileChannel channel, Path name, Optional<Path> descriptor) {
+    this.channel = channel;
+    this.name = name;
+    this.descriptor = descriptor;
+  }
+
+  /** Creates an empty file on the directory's file system. */
+  public static TemporaryFile create(Path directory) throws IOException {
+    RootPaths.requireSafeLocation(directory);
+    Path name = Files.createTempFile(directory, "sealift-", ".tmp");
+    FileChannel channel = FileChannel.open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    try {
+      Optional<Path> descriptor = descriptorOf(name);
+      if (descriptor.isPresent()) {
+        Files.delete(name);
+      }
+      return new TemporaryFile(channel, name, descriptor);
+    } catch (IOException e) {
+      channel.close();
+      Files.deleteIfExists(name);
+      throw e;
+    }
+  }
+
+  /** Linux lists the open files of a process, and each entry can be opened like the file itself. */
+  private static Optional<Path> descriptorOf(Path file) throws IOException {
+    Path descriptors = Path.of("/proc", Long.toString(ProcessHandle.current().pid()), "fd");
+    if (!Files.isDirectory(descriptors)) {
+      return Optional.empty();
+    }
+    try (DirectoryStream<Path> open = Files.newDirectoryStream(descriptors)) {
+      for (Path descriptor : open) {
+        if (leadsTo(descriptor, file)) {
+          return Optional.of(descriptor);
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean leadsTo(Path descriptor, Path file) {
+    try {
+      return Files.isSameFile(descriptor, file);
+    } catch (IOException e) {
+      // Another thread has closed this descriptor after it was listed.
+      return false;
+    }
+  }
+
+  /**
+   * Fails if the disk of a growing file is almost full. The file needs no name, and so no
+   * directory.
+   */
+  public static void requireSpace(Path file) throws IOException {
+    long free = file.toFile().getUsableSpace();
+    if (free < FREE_BYTES) {
+      Path name = Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file;
+      throw new IOException(
+          "No space left in %s: %d MiB must stay free after the file is written"
+              .formatted(name.toAbsolutePath().getParent(), FREE_BYTES >> 20));
+    }
+  }
+
+  /** The path to open the file, in this process and its children, until {@link #close}. */
+  public Path path() {
+    return descriptor.orElse(name);
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+    if (descriptor.isEmpty()) {
+      Files.deleteIfExists(name);
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.sealift.runtime.privilege;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The user of the package's services. Only this class gives root's files to it. */
+public record ServiceUser(ActingUser user) {
+  public static final String NAME = "sealift";
+
+  /** Kafka's files are the deepest. The limit keeps the user from making the walk endless. */
+  private static final int MAX_DEPTH = 4;
+
+  /** Empty unless root has started this process, and the package has created the user. */
+  public static Optional<ServiceUser> find() throws IOException {
+    if (!ActingUser.startedAsRoot()) {
+      return Optional.empty();
+    }
+    try {
+      var unused =
+          FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(NAME);
+    } catch (UserPrincipalNotFoundException e) {
+      return Optional.empty();
+    }
+    return Optional.of(new ServiceUser(new ActingUser(ids("-u").get(0), ids("-G"))));
+  }
+
+  private static List<Integer> ids(String option) throws IOException {
+    try (InputStream output =
+        Subprocesses.systemTool(List.of("/usr/bin/id", option, NAME)).start().getInputStream()) {
+      String text = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      if (!text.matches("\\d+( \\d+)*")) {
+        throw new IOException("'id %s %s' does not know this user".formatted(option, NAME));
+      }
+      return Stream.of(text.split(" ")).map(Integer::parseUnsignedInt).toList();
+    }
+  }
+
+  /** Lets the services read a file that only root can change, such as their settings. */
+  public void letRead(Path file) throws IOException {
+    RootPaths.requireSafeLocation(file);
+    Files.setAttribute(file, "unix:gid", user.groups().get(0));
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+  }
+
+  /** Gives an empty directory of root to the services. A new file system has only lost+found. */
+  public void giveIfEmpty(Path directory) throws IOException {
+    if (!isOfRoot(directory)) {
+      return;
+    }
+    try (OpenedFile opened = OpenedFile.of(directory)) {
+      if (namesIn(opened).stream().allMatch(name -> name.endsWith("lost+found"))) {
+        give(opened);
+      }
+    }
+  }
+
+  /**
+   * Gives root's files at and below a path to the services, for example a password that an operator
+   * has copied there. It leaves out links, and all that it cannot change. If the services need such
+   * a file, the work as their user fails next, and names it.
+   */
+  public void giveAll(Path path) {
+    giveAll(path, 0);
+  }
+
+  private void giveAll(Path path, int depth) {
+    try {
+      if (Files.isSymbolicLink(path)
+          || path.endsWith("lost+found")
+          || !(Files.isDirectory(path) || isOfRoot(path))) {
+        return;
+      }
+      List<Path> names;
+      try (OpenedFile opened = OpenedFile.of(path)) {
+        names = depth < MAX_DEPTH && Files.isDirectory(opened.path()) ? namesIn(opened) : List.of();
+        give(opened);
+      }
+      names.forEach(name -> giveAll(path.resolve(name), depth + 1));
+    } catch (IOException e) {
+      // It is missing or read-only, or a running service has just replaced it.
+    }
+  }
+
+  private void give(OpenedFile file) throws IOException {
+    if (isOfRoot(file.path()) && file.hasOneName()) {
+      Files.setAttribute(file.path(), "unix:gid", user.groups().get(0));
+      Files.setAttribute(file.path(), "unix:uid", user.uid());
+    }
+  }
+
+  private static boolean isOfRoot(Path file) throws IOException {
+    return Files.getAttribute(file, "unix:uid").equals(0);
+  }
+
+  private static List<Path> namesIn(OpenedFile directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory.path())) {
+      return entries.map(Path::getFileName).toList();
+    }
+  }
+}

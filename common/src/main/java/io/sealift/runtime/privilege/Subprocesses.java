@@ -1,0 +1,110 @@
+package io.sealift.runtime.privilege;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Prepares every program that Sealift starts. A program gets only the variables that its caller
+ * names, and root runs none that another user can replace. Thread-safe.
+ */
+public final class Subprocesses {
+  private static final String USUAL_PATH = "/usr/bin:/bin";
+
+  private Subprocesses() {}
+
+  /** For programs like {@code systemctl} and {@code stty}, which need nothing of the user. */
+  public static ProcessBuilder systemTool(List<String> command) throws IOException {
+    return builder(
+        command, System.getenv(), name -> name.matches("PATH|LANG|LC_\\w+|TZ|TERM|NOTIFY_SOCKET"));
+  }
+
+  /** Whether a variable's name suggests a secret. The address of a proxy may have a password. */
+  public static boolean isSecret(String variable) {
+    return variable.matches(
+        "(?i).*(SECRET|PASSW|PASSPHRASE|TOKEN|CREDENTIAL|JAAS).*|.*_(KEY|LOGIN|PASS|PROXY)");
+  }
+
+  /**
+   * Prepares a program with those variables of an environment that it needs.
+   *
+   * @param command its first word is a path, or a name in this process's {@code PATH}
+   * @throws IOException as {@link #find}
+   */
+  public static ProcessBuilder builder(
+      List<String> command, Map<String, String> environment, Predicate<String> isNeeded)
+      throws IOException {
+    List<String> words = new ArrayList<>(command);
+    words.set(0, find(command.get(0)).toString());
+    ProcessBuilder builder = new ProcessBuilder(words);
+    Map<String, String> passed = builder.environment();
+    passed.clear();
+    passed.putAll(environment);
+    passed.keySet().removeIf(isNeeded.negate());
+    if (passed.containsKey("PATH")) {
+      passed.put("PATH", trusted(passed.get("PATH")));
+    }
+    return builder;
+  }
+
+  /** Like {@link #find(String, String)}, in this process's {@code PATH}. */
+  public static Path find(String program) throws IOException {
+    return find(program, System.getenv().getOrDefault("PATH", USUAL_PATH));
+  }
+
+  /**
+   * Returns the absolute path of a program, as a shell would find it.
+   *
+   * @throws UntrustedPathException if root finds only one that another user can replace
+   * @throws IOException if there is none
+   */
+  public static Path find(String program, String searchPath) throws IOException {
+    IOException failure = new IOException(program + " is not installed, or not executable");
+    for (String folder : program.contains("/") ? List.of("") : folders(searchPath)) {
+      Path file = Path.of(folder).resolve(program).toAbsolutePath().normalize();
+      if (Files.isRegularFile(file) && Files.isExecutable(file)) {
+        Optional<String> flaw = flaw(file);
+        if (flaw.isEmpty()) {
+          return file;
+        }
+        failure =
+            new UntrustedPathException(
+                "root does not run %s, because %s; install it where only root can write, such as /usr/local/bin"
+                    .formatted(file, flaw.get()));
+      }
+    }
+    throw failure;
+  }
+
+  /** Returns the part of a {@code PATH} in which {@link #find} would accept a program. */
+  public static String trusted(String searchPath) throws IOException {
+    List<String> trusted = new ArrayList<>();
+    for (String folder : folders(searchPath)) {
+      if (Files.isDirectory(Path.of(folder)) && flaw(Path.of(folder)).isEmpty()) {
+        trusted.add(folder);
+      }
+    }
+    // An empty PATH would mean the working directory.
+    return trusted.isEmpty() ? USUAL_PATH : String.join(":", trusted);
+  }
+
+  /**
+   * Also asks for root while this thread acts as another user, because root may start the program.
+   */
+  private static Optional<String> flaw(Path path) throws IOException {
+    return ActingUser.asRoot(() -> RootPaths.flaw(path));
+  }
+
+  private static List<String> folders(String searchPath) {
+    return Stream.of(searchPath.split(":", -1))
+        .filter(folder -> folder.startsWith("/"))
+        .distinct()
+        .toList();
+  }
+}

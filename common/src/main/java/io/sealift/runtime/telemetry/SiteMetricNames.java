@@ -1,0 +1,58 @@
+package io.sealift.runtime.telemetry;
+
+import static io.sealift.runtime.telemetry.Metric.Kind.GAUGE;
+
+/**
+ * The names of the metrics that compare the sites. Coordinators report them, also for sites behind
+ * NAT.
+ */
+public final class SiteMetricNames {
+  @Metric(
+      kind = GAUGE,
+      tags = "region",
+      meaning =
+          "Names of which the region lacks a version that their replication rule wants there.")
+  public static final String REPLICATION_BEHIND = "sealift.replication.behind";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "region",
+      meaning = "Age of the oldest version that a rule wants in the region, and that it lacks.")
+  public static final String REPLICATION_LAG = "sealift.replication.lag";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "region; host: empty for the region itself; account; image; version: the one to get",
+      meaning =
+          "How long a region or a host has lacked the latest version of an image: the age of the"
+              + " first version that it has missed, or of a rollback. Only for the 200 oldest cases"
+              + " of regions, and 200 of hosts.")
+  public static final String VERSION_MISSING = "sealift.version.missing";
+
+  @Metric(
+      kind = GAUGE,
+      tags = "region",
+      meaning = "Hosts that lack the latest version of an image, by their last reports.")
+  public static final String HOSTS_BEHIND = "sealift.hosts.behind";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "region; month: current, previous",
+      meaning =
+          "Image data that the region has received from other regions in a calendar month (UTC). A"
+              + " copy counts for the month of its end, or else for the current one. Without"
+              + " imports, unfinished segments, Kafka and the headers of packets.")
+  public static final String RECEIVED = "sealift.region.received";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "code; severity; subject; region; message",
+      meaning = "Age of each problem of `sealift status`, for at most 100, the urgent ones first.")
+  public static final String PROBLEM_AGE = "sealift.problem.age";
+
+  private SiteMetricNames() {}
+}

@@ -1,0 +1,97 @@
+package io.sealift.runtime.telemetry;
+
+import static io.sealift.runtime.telemetry.Metric.Kind.GAUGE;
+import static io.sealift.runtime.telemetry.Metric.Kind.TIMER;
+
+/** The names of the metrics about the targets of copies. */
+public final class TargetMetricNames {
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "job_id; region",
+      meaning =
+          "Size of a running target. Metrics with the tag job_id exist for at most 200 targets:"
+              + " those that have run the longest.")
+  public static final String SIZE = "sealift.target.size";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "job_id; region",
+      meaning = "Copied bytes of a running target.")
+  public static final String DONE = "sealift.target.done";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "job_id; region",
+      meaning = "Bytes of a running target that are encrypted and durable in its region.")
+  public static final String SEALED = "sealift.target.sealed";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes",
+      tags = "job_id; region",
+      meaning =
+          "Bytes that the region has received for the finished segments of a running target. Less"
+              + " than their size if the region had an older version, or if blocks were"
+              + " compressed.")
+  public static final String TRANSFERRED = "sealift.target.transferred";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags =
+          "job_id; region; stage: queue, key-service, turn, limit, source, network, compare, open,"
+              + " seal, write, sync",
+      meaning =
+          "Time that a running target has spent in the queue and in each stage of its segments, if"
+              + " this coordinator has it in memory. sealift_stage_time_seconds_total explains the"
+              + " stages.")
+  public static final String STAGE = "sealift.target.stage";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes per second",
+      tags = "job_id; region",
+      meaning = "Speed of a running target. Absent while it is unknown.")
+  public static final String SPEED = "sealift.target.speed";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "bytes per second",
+      tags = "job_id; region",
+      meaning = "Rate limit of a running target. Absent without a limit.")
+  public static final String LIMIT = "sealift.target.limit";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "job_id; region",
+      meaning = "Estimated remaining time of a running target. Absent while it is unknown.")
+  public static final String REMAINING = "sealift.target.remaining";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "job_id; region",
+      meaning =
+          "Time that a running copy has spent in its current state: preflight, creating or"
+              + " committing.")
+  public static final String RUNNING = "sealift.target.running";
+
+  @Metric(
+      kind = GAUGE,
+      unit = "seconds",
+      tags = "job_id; region",
+      meaning = "Time without a change in the bytes or the state of a running copy.")
+  public static final String STALLED = "sealift.target.stalled";
+
+  @Metric(
+      kind = TIMER,
+      tags = "region; outcome: available, create-failed, cancelled",
+      meaning = "Time from the request for a target to its end.")
+  public static final String DURATION = "sealift.target.duration";
+
+  private TargetMetricNames() {}
+}

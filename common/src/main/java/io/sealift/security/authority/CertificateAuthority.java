@@ -1,0 +1,129 @@
+package io.sealift.security.authority;
+
+import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+
+/**
+ * A cluster's own certificate authority. It issues the certificates of coordinators and agents for
+ * Kafka, and those of Kafka and the API.
+ */
+public record CertificateAuthority(TlsCertificate self) {
+  private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
+
+  /**
+   * Creates a new authority. The certificates that it signs expire no later than the authority
+   * itself.
+   */
+  public static TlsCertificate create(String commonName, Instant now, Duration valid) {
+    return new CertificateTemplate(commonName)
+        .critical(Extension.basicConstraints, new BasicConstraints(0))
+        .critical(Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign))
+        .selfSigned(now, valid);
+  }
+
+  /**
+   * Creates a key and a certificate for it, for servers and clients.
+   *
+   * @param commonName the role's name
+   * @param hosts names and IP addresses of the role
+   */
+  public TlsCertificate issue(
+      String commonName, Collection<String> hosts, Instant now, Duration valid) {
+    KeyPair keys = CertificateTemplate.newKeyPair();
+    return new TlsCertificate(
+        List.of(sign(commonName, hosts, keys.getPublic(), now, valid)), keys.getPrivate());
+  }
+
+  /** Creates a key, and a certificate that no authority has signed. */
+  public static TlsCertificate selfSigned(String commonName, Instant now, Duration valid) {
+    return new CertificateTemplate(commonName).selfSigned(now, valid);
+  }
+
+  /**
+   * Signs the same names and key again, when less than two thirds of the lifetime are left. It
+   * never shortens a certificate: the old one would stay valid, and the clock may be behind.
+   *
+   * @return empty if it is too early, or if the authority itself ends first
+   */
+  Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
+      throws IOException {
+    Instant end = Expiry.of(old);
+    boolean isDue = end.isBefore(now.plus(lifetime.multipliedBy(2).dividedBy(3)));
+    return isDue && end.isBefore(self.expiresAt())
+        ? Optional.of(
+            sign(
+                TlsCertificate.commonNameOf(old),
+                TlsCertificate.hostsOf(old),
+                old.getPublicKey(),
+                now,
+                lifetime))
+        : Optional.empty();
+  }
+
+  /** Like {@link #issue}, for a key that stays with its holder. */
+  public X509Certificate sign(
+      String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
+    CertificateTemplate template =
+        new CertificateTemplate(commonName)
+            .critical(Extension.basicConstraints, new BasicConstraints(false))
+            .critical(Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature))
+            .with(
+                Extension.extendedKeyUsage,
+                new ExtendedKeyUsage(
+                    new KeyPurposeId[] {
+                      KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                    }));
+    GeneralName[] names =
+        hosts.stream().map(CertificateAuthority::name).toArray(GeneralName[]::new);
+    if (names.length > 0) {
+      template.with(Extension.subjectAlternativeName, new GeneralNames(names));
+    }
+    return template.signedBy(self, holder, now, valid);
+  }
+
+  /** Reads a key in X.509 encoding and base64. Empty unless it is a P-256 key. */
+  public static Optional<PublicKey> publicKey(String text) {
+    try {
+      PublicKey key =
+          KeyFactory.getInstance("EC")
+              .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
+      return Optional.of(key)
+          .filter(
+              found ->
+                  SECObjectIdentifiers.secp256r1.equals(
+                      SubjectPublicKeyInfo.getInstance(found.getEncoded())
+                          .getAlgorithm()
+                          .getParameters()));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static GeneralName name(String host) {
+    return new GeneralName(
+        ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
+  }
+}

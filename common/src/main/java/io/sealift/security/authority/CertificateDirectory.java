@@ -1,0 +1,179 @@
+package io.sealift.security.authority;
+
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ExpiryLog;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * A cluster's certificates: the authority in {@code ca/}, and a directory for each role. While an
+ * authority is replaced, {@code ca.pem} contains the new one and the old one, in this order. All
+ * roles trust both until every role has a certificate of the new one.
+ */
+public final class CertificateDirectory {
+  /** The authority's name in options and directories. */
+  public static final String AUTHORITY = "ca";
+
+  /** RFC 5280's value for no expiry. An end by the clock could be over before it is corrected. */
+  private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
+
+  private final Path root;
+  private final Instant now;
+  private final Duration valid;
+  private final List<String> done = new ArrayList<>();
+
+  public CertificateDirectory(Path root, Instant now, Duration valid) {
+    this.root = root;
+    this.now = now;
+    this.valid = valid;
+  }
+
+  /** The changes so far, as lines for people. */
+  public List<String> done() {
+    return List.copyOf(done);
+  }
+
+  public RoleCertificate role(String name) {
+    return new RoleCertificate(root.resolve(name));
+  }
+
+  public boolean hasAuthority() {
+    return Files.exists(authorityCertificates());
+  }
+
+  /** The authority that signs, and then the old ones that are still trusted. */
+  public List<X509Certificate> authorities() throws IOException {
+    return Pem.certificates(authorityCertificates());
+  }
+
+  /** Creates an authority. The old ones stay trusted until they are removed. */
+  public void createAuthority() throws IOException {
+    Path directory = root.resolve(AUTHORITY);
+    Directories.create(root);
+    if (!Files.exists(directory)) {
+      Directories.create(directory, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
+    }
+    List<X509Certificate> trusted = new ArrayList<>();
+    TlsCertificate created =
+        CertificateAuthority.create(
+            ClusterSockets.AUTHORITY_PREFIX + now.getEpochSecond(),
+            now,
+            Duration.between(now, AUTHORITY_END));
+    trusted.add(created.certificate());
+    if (hasAuthority()) {
+      trusted.addAll(authorities());
+    }
+    AtomicFile.writePrivate(directory.resolve("ca.key"), Pem.of(created.key()));
+    AtomicFile.writePublic(authorityCertificates(), Pem.of(trusted));
+    done.add(trusted.size() == 1 ? "created " + AUTHORITY : "replaced " + AUTHORITY);
+  }
+
+  /** Trusts only the authority that signs now. */
+  public void removeOldAuthorities() throws IOException {
+    List<X509Certificate> authorities = authorities();
+    if (authorities.size() > 1) {
+      AtomicFile.writePublic(authorityCertificates(), Pem.of(authorities.subList(0, 1)));
+      done.add("removed the old " + AUTHORITY);
+    }
+  }
+
+  public void issue(String name, Set<String> hosts) throws IOException {
+    RoleCertificate role = role(name);
+    done.add((role.isPresent() ? "replaced " : "created ") + name);
+    issue(role, name, hosts);
+  }
+
+  /** The same for a role in any directory. */
+  public void issue(RoleCertificate role, String commonName, Set<String> hosts) throws IOException {
+    role.write(authority().issue(commonName, hosts, now, valid));
+  }
+
+  /**
+   * Creates a role's key and certificate. Keeps a certificate of this authority that names these
+   * hosts.
+   */
+  public void ensure(String name, String commonName, Set<String> hosts) throws IOException {
+    RoleCertificate role = role(name);
+    if (!role.isPresent() || !hasIssued(role.read()) || !role.hosts().containsAll(hosts)) {
+      issue(role, commonName, hosts);
+    }
+  }
+
+  public void writeAuthorities(Iterable<String> names) throws IOException {
+    List<X509Certificate> authorities = authorities();
+    Set<String> changed = new TreeSet<>();
+    for (String name : names) {
+      if (role(name).trust(authorities)) {
+        changed.add(name);
+      }
+    }
+    if (!changed.isEmpty()) {
+      done.add("wrote ca.pem for " + String.join(", ", changed));
+    }
+  }
+
+  /** Reads the authority that signs, with its key. */
+  public CertificateAuthority authority() throws IOException {
+    return new CertificateAuthority(
+        new TlsCertificate(
+            authorities().subList(0, 1),
+            Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key"))));
+  }
+
+  /** Whether the certificate comes from the authority that signs. An old one may be stolen. */
+  public boolean hasIssued(X509Certificate certificate) throws IOException {
+    return TlsCertificate.isSignedBy(certificate, authorities().subList(0, 1));
+  }
+
+  /** Returns a new certificate for the same key, if this one is the cluster's and is due. */
+  public Optional<X509Certificate> renewed(X509Certificate old) throws IOException {
+    return hasIssued(old) ? authority().renewed(old, now, valid) : Optional.empty();
+  }
+
+  /** The names of all roles that have a certificate here, sorted. */
+  private List<String> roles() throws IOException {
+    try (Stream<Path> all = Files.list(root)) {
+      return all.map(path -> String.valueOf(path.getFileName()))
+          .filter(name -> role(name).isPresent())
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Renews all certificates here. */
+  public void renewAll() throws IOException {
+    roles().forEach(name -> renew(role(name)));
+  }
+
+  /** Renews a certificate that is due, even after its expiry. Logs a failure. */
+  public void renew(RoleCertificate role) {
+    try {
+      Optional<X509Certificate> renewed = renewed(role.read());
+      if (renewed.isPresent() && role.renew(renewed.get())) {
+        done.add("renewed " + role.directory().getFileName());
+        ExpiryLog.renewed(role.directory(), role.expiresAt());
+      }
+    } catch (IOException e) {
+      ExpiryLog.notRenewed(e);
+    }
+  }
+
+  private Path authorityCertificates() {
+    return root.resolve(AUTHORITY).resolve("ca.pem");
+  }
+}

@@ -1,0 +1,82 @@
+package io.sealift.security.authority;
+
+import io.sealift.model.release.LaterPrefix;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.Pem;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+
+/**
+ * All that a client needs, as one secret. Its text is {@code sealift-login1.} and then, in
+ * base64url, a CRC-32 of the rest, the line {@code SECRET ID ENDPOINT}, and the certificates in
+ * DER. GitLab and GitHub can mask these characters, and no shell needs quotes for them.
+ *
+ * @param authorities none for plain HTTP, or if the machine's trust store decides
+ */
+public record LoginString(String endpoint, AccessKey accessKey, List<X509Certificate> authorities) {
+  private static final String PREFIX = "sealift-login1.";
+  private static final Pattern ANY_VERSION = Pattern.compile("sealift-login\\d+\\.[\\w-]{16}");
+  private static final String DAMAGED =
+      "is incomplete or has a wrong character; copy the whole line again";
+
+  /** Also finds a damaged one, because it may still have the secret. */
+  public static boolean occursIn(String text) {
+    return ANY_VERSION.matcher(text).find();
+  }
+
+  /**
+   * Ignores white space, because mail programs break long lines.
+   *
+   * @throws IOException with words that follow the name of the text's source, and never quote it
+   */
+  public static LoginString parse(String text) throws IOException {
+    String word = text.replaceAll("\\s", "");
+    if (!word.startsWith(PREFIX)) {
+      throw new IOException(
+          LaterPrefix.of(word, PREFIX).isPresent()
+              ? "is from a newer release; update this program"
+              : "%s; it must be the line from 'sealift account key-create', which begins with %s"
+                  .formatted(word.isEmpty() ? "is empty" : "is not a login", PREFIX));
+    }
+    try {
+      byte[] all = Base64.getUrlDecoder().decode(word.substring(PREFIX.length()));
+      byte[] content = Arrays.copyOfRange(all, Math.min(Integer.BYTES, all.length), all.length);
+      int end = new String(content, StandardCharsets.ISO_8859_1).indexOf('\n');
+      String[] fields =
+          new String(content, 0, Math.max(0, end), StandardCharsets.UTF_8).split(" ", 3);
+      if (!encode(content).equals(word) || fields.length < 3) {
+        throw new IOException(DAMAGED);
+      }
+      return new LoginString(
+          fields[2],
+          new AccessKey(fields[1], fields[0]),
+          Pem.fromDer("its certificate", Arrays.copyOfRange(content, end + 1, content.length)));
+    } catch (IllegalArgumentException e) {
+      throw new IOException(DAMAGED, e);
+    }
+  }
+
+  public String text() {
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    String line = String.join(" ", accessKey.secret(), accessKey.id(), endpoint) + "\n";
+    content.writeBytes(line.getBytes(StandardCharsets.UTF_8));
+    content.writeBytes(Pem.toDer(authorities));
+    return encode(content.toByteArray());
+  }
+
+  private static String encode(byte[] content) {
+    CRC32 check = new CRC32();
+    check.update(content);
+    byte[] all = new byte[Integer.BYTES + content.length];
+    ByteBuffer.wrap(all).putInt((int) check.getValue()).put(content);
+    return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+  }
+}

@@ -1,0 +1,127 @@
+package io.sealift.security.authority;
+
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * One role's directory. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
+ * in one file for Kafka {@code kafka.pem}, and the trusted authorities {@code ca.pem}.
+ */
+public record RoleCertificate(Path directory) {
+  static final String CERTIFICATE = "tls.pem";
+  static final String KEY = "tls.key";
+  public static final String BOTH = "kafka.pem";
+  public static final String AUTHORITIES = "ca.pem";
+
+  /** The properties of a Kafka client that uses the certificate in this directory. */
+  public static Map<String, String> clientProperties(Path directory) {
+    return Map.of(
+        "security.protocol", "SSL",
+        "ssl.keystore.type", "PEM",
+        "ssl.keystore.location", directory.resolve(BOTH).toString(),
+        "ssl.truststore.type", "PEM",
+        "ssl.truststore.location", directory.resolve(AUTHORITIES).toString());
+  }
+
+  /** Whether all files of a certificate exist. */
+  public boolean isPresent() {
+    return List.of(CERTIFICATE, KEY, BOTH).stream()
+        .allMatch(name -> Files.isRegularFile(directory.resolve(name)));
+  }
+
+  /**
+   * Reads the file that {@link #write} writes last, so an interrupted write leaves the old
+   * certificate in use.
+   */
+  public X509Certificate read() throws IOException {
+    return Pem.certificates(directory.resolve(BOTH)).get(0);
+  }
+
+  public Instant expiresAt() throws IOException {
+    return Expiry.of(read());
+  }
+
+  public Set<String> hosts() throws IOException {
+    return TlsCertificate.hostsOf(read());
+  }
+
+  public boolean isSignedBy(List<X509Certificate> authorities) throws IOException {
+    return TlsCertificate.isSignedBy(read(), authorities);
+  }
+
+  /** The authorities that the role trusts. */
+  public List<X509Certificate> authorities() throws IOException {
+    return Pem.certificates(directory.resolve(AUTHORITIES));
+  }
+
+  /**
+   * Takes a certificate if it has the role's name and key, comes from a trusted authority, and
+   * lasts longer than the present one. The key stays, so the files fit together at every moment.
+   * Processes that share the directory may call this at the same time.
+   *
+   * @return whether the files have changed
+   */
+  @SuppressWarnings("try") // The lock only has to be held.
+  public boolean renew(X509Certificate renewed) throws IOException {
+    if (!isRenewedBy(renewed)) {
+      return false;
+    }
+    // The roles of a trial share a process, which cannot lock a file twice.
+    synchronized (RoleCertificate.class) {
+      try (FileChannel channel =
+              FileChannel.open(
+                  directory.resolve(".lock"),
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.WRITE,
+                  LinkOption.NOFOLLOW_LINKS);
+          FileLock lock = channel.lock()) {
+        write(new TlsCertificate(List.of(renewed), Pem.privateKey(directory.resolve(BOTH))));
+      }
+    }
+    return true;
+  }
+
+  private boolean isRenewedBy(X509Certificate renewed) throws IOException {
+    X509Certificate old = read();
+    return renewed.getPublicKey().equals(old.getPublicKey())
+        && renewed.getSubjectX500Principal().equals(old.getSubjectX500Principal())
+        && Expiry.of(renewed).isAfter(Expiry.of(old))
+        && TlsCertificate.isSignedBy(renewed, authorities());
+  }
+
+  /** Writes Kafka's file last: a process that waits for this file then finds the others. */
+  public void write(TlsCertificate issued) throws IOException {
+    Directories.create(directory);
+    String certificate = Pem.of(issued.chain());
+    String key = Pem.of(issued.key());
+    AtomicFile.writePrivate(directory.resolve(KEY), key);
+    AtomicFile.writePublic(directory.resolve(CERTIFICATE), certificate);
+    AtomicFile.writePrivate(directory.resolve(BOTH), key + certificate);
+  }
+
+  /** Writes the trusted authorities. Returns whether they have changed. */
+  public boolean trust(List<X509Certificate> authorities) throws IOException {
+    Path file = directory.resolve(AUTHORITIES);
+    String wanted = Pem.of(authorities);
+    if (Files.isRegularFile(file) && Files.readString(file).equals(wanted)) {
+      return false;
+    }
+    AtomicFile.writePublic(file, wanted);
+    return true;
+  }
+}

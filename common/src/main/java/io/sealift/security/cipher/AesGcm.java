@@ -1,0 +1,49 @@
+package io.sealift.security.cipher;
+
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/** AES-256-GCM of short texts. The tag follows the ciphertext. */
+public final class AesGcm {
+  public static final int NONCE_LENGTH = 12;
+  public static final int TAG_LENGTH = 16;
+
+  private AesGcm() {}
+
+  public static byte[] seal(byte[] key, byte[] nonce, byte[] associatedData, byte[] plain) {
+    try {
+      return cipher(Cipher.ENCRYPT_MODE, key, nonce, associatedData).doFinal(plain);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot seal: the cipher refuses its input", e);
+    }
+  }
+
+  /**
+   * Opens the bytes from {@code offset} on. Empty if they were altered, or sealed with another key
+   * or other associated data.
+   */
+  public static Optional<byte[]> open(
+      byte[] key, byte[] nonce, byte[] associatedData, byte[] sealed, int offset) {
+    try {
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, associatedData);
+      return Optional.of(cipher.doFinal(sealed, offset, sealed.length - offset));
+    } catch (AEADBadTagException e) {
+      return Optional.empty();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot open: the cipher refuses its input", e);
+    }
+  }
+
+  private static Cipher cipher(int mode, byte[] key, byte[] nonce, byte[] associatedData)
+      throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(
+        mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_LENGTH * Byte.SIZE, nonce));
+    cipher.updateAAD(associatedData);
+    return cipher;
+  }
+}

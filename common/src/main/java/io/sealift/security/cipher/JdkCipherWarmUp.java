@@ -1,0 +1,79 @@
+package io.sealift.security.cipher;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Makes the JIT compile the JDK's AES-GCM. Safe for use by many threads.
+ *
+ * <p>The JDK uses the processor's instructions only in code of its optimizing compiler, which waits
+ * for up to 240,000 calls of two inner methods. A block makes only a few calls, and takes 15 to 40
+ * times as long without the instructions. Pieces of the real message cannot help to open it,
+ * because the JDK collects them until the tag arrives. So this class seals many short messages.
+ *
+ * <p>The work is in proportion to the real messages, so a short command does not wait for it. After
+ * a change, measure it: {@code ./sealift bench --only versions}.
+ */
+final class JdkCipherWarmUp {
+  /** Enough for several times the needed calls, because a busy compiler waits for more. */
+  private static final long EARLY_BYTES = 64 << 20;
+
+  private static final int EARLY_BYTES_PER_MESSAGE = 256;
+
+  /** A few messages follow forever, because the JIT may discard its code, and then counts again. */
+  private static final int LATER_BYTES_PER_MESSAGE = 32 << 10;
+
+  private static final int AES_BYTES = 16;
+
+  /** Compiled code is discarded at its first new branch, so the messages end in each way. */
+  private static final int[] LAST_LENGTHS = {0, 1, 16, 17, 32, 33};
+
+  private final Cipher cipher;
+
+  /** The messages are zeros, and nobody reads them, so the key is no secret. */
+  private final SecretKeySpec key = new SecretKeySpec(new byte[AeadCipher.KEY_LENGTH], "AES");
+
+  private final ByteBuffer nonce = ByteBuffer.allocate(AeadCipher.NONCE_LENGTH);
+  private final byte[] in = new byte[4 * AES_BYTES];
+  private final byte[] out = new byte[4 * AES_BYTES];
+  private long messages;
+  private long seenBytes;
+
+  JdkCipherWarmUp(Cipher cipher) {
+    this.cipher = cipher;
+  }
+
+  /** Call this before you seal or open a message of this length. */
+  void before(int length) throws GeneralSecurityException {
+    if (length < EARLY_BYTES_PER_MESSAGE) {
+      return;
+    }
+    synchronized (this) {
+      int each = seenBytes < EARLY_BYTES ? EARLY_BYTES_PER_MESSAGE : LATER_BYTES_PER_MESSAGE;
+      seenBytes += length;
+      for (int i = 0; i < length / each; i++) {
+        sealShortMessage();
+      }
+    }
+  }
+
+  /**
+   * Reaches the inner methods twice as often as any of their callers. Otherwise the compiler may
+   * take a caller first and inline them there, so that long messages never get compiled ones.
+   */
+  private void sealShortMessage() throws GeneralSecurityException {
+    messages++;
+    cipher.init(
+        Cipher.ENCRYPT_MODE,
+        key,
+        new GCMParameterSpec(
+            AeadCipher.TAG_LENGTH * Byte.SIZE, nonce.putLong(0, messages).array()));
+    cipher.updateAAD(in, 0, AES_BYTES + 1);
+    cipher.update(in, 0, AES_BYTES, out, 0);
+    cipher.update(in, 0, AES_BYTES, out, 0);
+    cipher.doFinal(in, 0, LAST_LENGTHS[(int) (messages % LAST_LENGTHS.length)], out, 0);
+  }
+}

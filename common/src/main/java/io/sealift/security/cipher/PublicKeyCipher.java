@@ -1,0 +1,183 @@
+package io.sealift.security.cipher;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import org.bouncycastle.crypto.InvalidCipherTextException;
+import org.bouncycastle.crypto.hpke.HPKE;
+import org.bouncycastle.crypto.hpke.HPKEContext;
+import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
+
+/**
+ * Encrypts a stream of any length to a public key. Anybody can do that, so the result does not
+ * prove who made it. Each stream is confined to one thread.
+ *
+ * <pre>
+ *   stream = encapsulation (32 B) ‖ frame …
+ *   frame  = length of sealed (4 B) ‖ sealed
+ *   sealed = the next HPKE message: 64 KiB, or less in the last frame, and a tag (16 B)
+ * </pre>
+ */
+public final class PublicKeyCipher {
+  /** Bytes of a key, and of the encapsulation that fixes the key of a stream. */
+  public static final int KEY_LENGTH = 32;
+
+  private static final int DATA_LENGTH = 64 << 10;
+  private static final int TAG_LENGTH = 16;
+  private static final byte[] NO_BYTES = {};
+
+  private PublicKeyCipher() {}
+
+  /** The only HPKE suite in use (RFC 9180, base mode): X25519, HKDF-SHA256 and AES-256-GCM. */
+  public static HPKE suite() {
+    return new HPKE(
+        HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_AES_GCM256);
+  }
+
+  /** Returns the public key that belongs to 32 random bytes. */
+  public static byte[] publicKey(byte[] secret) {
+    HPKE hpke = suite();
+    return hpke.serializePublicKey(hpke.deriveKeyPair(secret).getPublic());
+  }
+
+  /**
+   * Returns a stream that encrypts. Closing it writes the last frame, and leaves the target open.
+   *
+   * @param context the reader needs the same bytes
+   */
+  public static OutputStream encrypt(byte[] publicKey, byte[] context, OutputStream target)
+      throws IOException {
+    HPKE hpke = suite();
+    try {
+      HPKEContextWithEncapsulation sender =
+          hpke.setupBaseS(hpke.deserializePublicKey(publicKey), context);
+      target.write(sender.getEncapsulation());
+      return new Encrypting(sender, new DataOutputStream(target));
+    } catch (IllegalStateException e) {
+      throw new IOException("the public key is not a usable X25519 key", e);
+    }
+  }
+
+  /**
+   * Returns a stream that decrypts. It throws {@link IOException} at a frame that is altered,
+   * missing or for another key. It reads nothing after the last frame. Closing it closes the
+   * source.
+   */
+  public static InputStream decrypt(byte[] secret, byte[] context, InputStream source)
+      throws IOException {
+    HPKE hpke = suite();
+    try {
+      return new Decrypting(
+          hpke.setupBaseR(source.readNBytes(KEY_LENGTH), hpke.deriveKeyPair(secret), context),
+          source);
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      throw damaged();
+    }
+  }
+
+  private static IOException damaged() {
+    return new IOException("the encrypted data is incomplete or damaged");
+  }
+
+  private static final class Encrypting extends OutputStream {
+    private final HPKEContext sender;
+    private final DataOutputStream target;
+    private final ByteBuffer data = ByteBuffer.allocate(DATA_LENGTH);
+    private boolean ended;
+
+    Encrypting(HPKEContext sender, DataOutputStream target) {
+      this.sender = sender;
+      this.target = target;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      int done = 0;
+      while (done < length) {
+        int part = Math.min(length - done, data.remaining());
+        data.put(bytes, offset + done, part);
+        done += part;
+        if (!data.hasRemaining()) {
+          frame();
+        }
+      }
+    }
+
+    private void frame() throws IOException {
+      byte[] plain = new byte[data.position()];
+      data.flip().get(plain).clear();
+      try {
+        byte[] sealed = sender.seal(NO_BYTES, plain);
+        target.writeInt(sealed.length);
+        target.write(sealed);
+      } catch (InvalidCipherTextException e) {
+        throw new IllegalStateException("cannot encrypt: the cipher checked a tag", e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (!ended) {
+        ended = true;
+        frame();
+      }
+    }
+  }
+
+  private static final class Decrypting extends InputStream {
+    private final HPKEContext receiver;
+    private final InputStream source;
+    private ByteBuffer data = ByteBuffer.allocate(0);
+    private boolean ended;
+
+    Decrypting(HPKEContext receiver, InputStream source) {
+      this.receiver = receiver;
+      this.source = source;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      if (!data.hasRemaining() && !ended) {
+        frame();
+      }
+      int part = Math.min(length, data.remaining());
+      data.get(bytes, offset, part);
+      return part == 0 && length > 0 ? -1 : part;
+    }
+
+    private void frame() throws IOException {
+      try {
+        int length = new DataInputStream(source).readInt();
+        if (length < TAG_LENGTH || length > DATA_LENGTH + TAG_LENGTH) {
+          throw damaged();
+        }
+        byte[] sealed = new byte[length];
+        new DataInputStream(source).readFully(sealed);
+        data = ByteBuffer.wrap(receiver.open(NO_BYTES, sealed));
+        ended = data.remaining() < DATA_LENGTH;
+      } catch (InvalidCipherTextException | EOFException e) {
+        throw damaged();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      source.close();
+    }
+  }
+}

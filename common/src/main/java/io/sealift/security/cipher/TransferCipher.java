@@ -1,0 +1,74 @@
+package io.sealift.security.cipher;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Seals and opens the messages of one upload or one download, for one of its two sides.
+ *
+ * <p>Each transfer has its own key. The nonce of a message is its direction and its number. So no
+ * nonce is used twice, and a message that was altered, moved, repeated, reflected or left out does
+ * not open. Confined to one thread.
+ */
+public final class TransferCipher implements AutoCloseable {
+  public static final int KEY_LENGTH = AeadCipher.KEY_LENGTH;
+
+  /** The length of a message's tag, in bytes. */
+  public static final int TAG_LENGTH = AeadCipher.TAG_LENGTH;
+
+  // The first four bytes of a nonce.
+  private static final int FROM_CLIENT = 0;
+
+  private static final int FROM_AGENT = 1;
+
+  private final AeadCipher cipher;
+  private final int sending;
+  private final int receiving;
+  private long sent;
+  private long received;
+
+  private TransferCipher(byte[] key, int sending, int receiving) {
+    this.cipher = AeadEngine.best().create(key);
+    this.sending = sending;
+    this.receiving = receiving;
+  }
+
+  /** The user's side. The key must not be used for another transfer. */
+  public static TransferCipher ofClient(byte[] key) {
+    return new TransferCipher(key, FROM_CLIENT, FROM_AGENT);
+  }
+
+  /** The agent's side. The key must not be used for another transfer. */
+  public static TransferCipher ofAgent(byte[] key) {
+    return new TransferCipher(key, FROM_AGENT, FROM_CLIENT);
+  }
+
+  /** Seals the next message. Writes its ciphertext and then its tag, from {@code offset} on. */
+  public void seal(byte[] associated, byte[] plain, int length, byte[] sealed, int offset) {
+    cipher.begin(nonce(sending, sent++), associated);
+    cipher.seal(plain, 0, length, sealed, offset);
+    cipher.copyTag(sealed, offset + length);
+  }
+
+  /**
+   * Opens the other side's next message. Returns false if this is another one, or if it was
+   * altered.
+   *
+   * @param sealed starts with {@code length} bytes of ciphertext and the tag
+   */
+  public boolean open(byte[] associated, byte[] sealed, int length, byte[] plain) {
+    cipher.begin(nonce(receiving, received++), associated);
+    byte[] tag = Arrays.copyOfRange(sealed, length, length + TAG_LENGTH);
+    return cipher.open(sealed, 0, length, tag, plain, 0);
+  }
+
+  private static byte[] nonce(int purpose, long number) {
+    return ByteBuffer.allocate(AeadCipher.NONCE_LENGTH).putInt(purpose).putLong(number).array();
+  }
+
+  /** Wipes the key. */
+  @Override
+  public void close() {
+    cipher.close();
+  }
+}

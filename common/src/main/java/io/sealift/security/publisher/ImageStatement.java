@@ -1,0 +1,48 @@
+package io.sealift.security.publisher;
+
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageJson;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * What a publisher signs: that a version has this build. The number is part of it, so a signature
+ * never fits a later version, even of the same bytes.
+ *
+ * @param name without the owner, as {@code web}
+ */
+public record ImageStatement(AccountId owner, String name, int version, Build build) {
+
+  /** Returns the statement of an image. Empty if the image has failed, and so has no digest. */
+  public static Optional<ImageStatement> of(ImageJson image) {
+    return image
+        .build()
+        .map(build -> new ImageStatement(image.owner(), image.name(), image.version(), build));
+  }
+
+  /**
+   * Returns the line that is signed, without its line feed. Two different statements never have the
+   * same one.
+   */
+  public String text() {
+    Build normal = build.normal();
+    return "sealift/1/image name=%s/%s version=%s digest=%s boot-mode=%s architecture=%s platform=%s"
+        .formatted(
+            owner,
+            word(name),
+            version,
+            normal.digest(),
+            word(normal.bootMode().orElseThrow()),
+            word(normal.architecture().orElseThrow()),
+            word(normal.platform().orElseThrow()));
+  }
+
+  /**
+   * The values come from the head office, which must not be able to hide a second statement in one.
+   */
+  private static String word(String value) {
+    return URLEncoder.encode(value, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,62 @@
+package io.sealift.security.publisher;
+
+import io.sealift.protocol.message.ForeignText;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A public SSH key that somebody trusts.
+ *
+ * @param fingerprint as {@code ssh-keygen -l} prints it: {@code SHA256:} and 43 characters
+ * @param key its type and its base64, as {@code ssh-ed25519 AAAA…}
+ * @param name for people: the key's comment, or its principal in a file of allowed signers
+ */
+public record PublisherKey(String fingerprint, String key, Optional<String> name) {
+  private static final int MAX_NAME = 100;
+
+  /**
+   * The words before the key, its type, the key, and its comment. Each key begins with a short
+   * length.
+   */
+  private static final Pattern LINE =
+      Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");
+
+  /**
+   * Reads a line of a {@code .pub} file, or of a file of allowed signers.
+   *
+   * @throws IllegalArgumentException with the end of a sentence that begins with the line's place.
+   *     It never quotes the line, which may be part of a private key
+   */
+  public static PublisherKey parse(String line) {
+    Matcher parts = LINE.matcher(line.strip());
+    if (line.length() > PublisherSignature.MAX_CHARACTERS || !parts.matches()) {
+      throw new IllegalArgumentException("is not a public SSH key, as in id_ed25519.pub");
+    }
+    String principal = Objects.requireNonNullElse(parts.group(1), "").strip();
+    // To ignore an option such as valid-before would trust a key further than its user wants.
+    if (!principal.matches("[^\\s=]*") || principal.equals("cert-authority")) {
+      throw new IllegalArgumentException("has options, which Sealift does not apply; remove them");
+    }
+    byte[] key = PublisherSignature.decode(parts.group(3));
+    var unused = SshKeys.read(key);
+    if (parts.group(4).matches(".*(ssh|ecdsa)-\\S+\\s+AAAA.*")) {
+      throw new IllegalArgumentException("has two keys; put each into its own line");
+    }
+    String name = principal.isEmpty() ? parts.group(4).strip() : principal;
+    if (name.length() > MAX_NAME || !ForeignText.isPrintable(name)) {
+      throw new IllegalArgumentException(
+          "needs a comment of at most %d printable characters".formatted(MAX_NAME));
+    }
+    return new PublisherKey(
+        SshKeys.fingerprint(key),
+        new SshFields(key).nextText() + " " + parts.group(3),
+        Optional.of(name).filter(text -> !text.isEmpty()));
+  }
+
+  /** Returns the key as the line of a {@code .pub} file. */
+  public String line() {
+    return key + name.map(" "::concat).orElse("");
+  }
+}

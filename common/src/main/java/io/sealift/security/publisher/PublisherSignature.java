@@ -1,0 +1,114 @@
+package io.sealift.security.publisher;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with what it signs. Only
+ * {@link #verify} says that it is right.
+ *
+ * @param signer the fingerprint of its key, as in {@link PublisherKey}
+ * @param text of an {@link ImageStatement}
+ * @param value base64, in one line
+ */
+public record PublisherSignature(String signer, String text, String value) {
+  /** Keeps a signature of a Git commit or of a file from counting as one of an image. */
+  public static final String NAMESPACE = "sealift";
+
+  /** Enough for RSA with 8192 bits. */
+  public static final int MAX_CHARACTERS = 3_200;
+
+  private static final String BEGIN = "-----BEGIN SSH SIGNATURE-----";
+  private static final String END = "-----END SSH SIGNATURE-----";
+  private static final byte[] MAGIC = ascii("SSHSIG");
+  private static final byte[] VERSION = {0, 0, 0, 1};
+  private static final int LINE_CHARACTERS = 70;
+
+  /** Returns the bytes that are signed for a statement. */
+  public static byte[] message(ImageStatement statement) {
+    return ascii(statement.text() + "\n");
+  }
+
+  /**
+   * Checks a signature. Anybody can make one, so the caller must still decide whether it trusts the
+   * signer.
+   *
+   * @param given as {@code ssh-keygen} writes it, or only its base64
+   * @return empty if it is not a signature of this statement
+   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message
+   *     ends a sentence
+   */
+  public static Optional<PublisherSignature> verify(ImageStatement statement, String given) {
+    SshFields.require(given.length() <= MAX_CHARACTERS);
+    byte[] whole = decode(given.replace(BEGIN, "").replace(END, "").replaceAll("\\s", ""));
+    SshFields fields = new SshFields(whole);
+    SshFields.require(Arrays.equals(fields.take(MAGIC.length), MAGIC));
+    SshFields.require(Arrays.equals(fields.take(VERSION.length), VERSION));
+    byte[] key = fields.next();
+    SshKeys.Verifier verifier = SshKeys.read(key);
+    boolean isOfImage = fields.nextText().equals(NAMESPACE);
+    // The reserved field is not signed.
+    SshFields.require(fields.next().length == 0);
+    String hash = fields.nextText();
+    SshFields.require(hash.matches("sha(256|512)"));
+    SshFields signature = new SshFields(fields.next());
+    fields.requireEnd();
+    String algorithm = signature.nextText();
+    byte[] bytes = signature.next();
+    signature.requireEnd();
+    try {
+      return isOfImage && verifier.verifies(algorithm, bytes, signed(hash, message(statement)))
+          ? Optional.of(
+              new PublisherSignature(
+                  SshKeys.fingerprint(key),
+                  statement.text(),
+                  Base64.getEncoder().encodeToString(whole)))
+          : Optional.empty();
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static byte[] signed(String hash, byte[] message) throws GeneralSecurityException {
+    byte[] digest = MessageDigest.getInstance(hash.replace("sha", "SHA-")).digest(message);
+    byte[] fields = SshFields.join(ascii(NAMESPACE), new byte[0], ascii(hash), digest);
+    return ByteBuffer.allocate(MAGIC.length + fields.length).put(MAGIC).put(fields).array();
+  }
+
+  /** Like {@link #verify}, but a malformed signature is only a wrong one. */
+  public static Optional<PublisherSignature> ifValid(ImageStatement statement, String given) {
+    try {
+      return verify(statement, given);
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether it was checked for this statement. */
+  public boolean isOf(ImageStatement statement) {
+    return text.equals(statement.text());
+  }
+
+  /** Returns the form that {@code ssh-keygen -Y verify} reads. */
+  public String armored() {
+    return "%s\n%s\n%s"
+        .formatted(BEGIN, value.replaceAll("(.{%d})(?=.)".formatted(LINE_CHARACTERS), "$1\n"), END);
+  }
+
+  static byte[] decode(String base64) {
+    try {
+      return Base64.getDecoder().decode(base64);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("is not in the format of OpenSSH", e);
+    }
+  }
+
+  private static byte[] ascii(String text) {
+    return text.getBytes(StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,91 @@
+package io.sealift.security.signature;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The token of a signed-in browser. Its text is {@code sealift-session1.<access key id>.<session
+ * id>.<beginning>.<expiry>.<signature>}, with times in epoch seconds. The signature covers {@code
+ * SEALIFT-SESSION-V1} and these four fields, joined by line feeds. It is an HMAC-SHA256 with the
+ * access key's secret, like that of a {@link BearerToken}, but neither token can replace the other.
+ * The token is valid only together with {@link #pageSecret}. It must not be logged.
+ *
+ * @param sessionId stays the same when the token is renewed; signing out ends the session with this
+ *     id
+ * @param begun when the user entered the secret
+ * @param signature lower-case hexadecimal
+ */
+public record SessionToken(
+    String accessKeyId, String sessionId, Instant begun, Instant expires, String signature) {
+  // Only characters that are allowed in a cookie's value.
+  private static final Pattern KEY_ID = Pattern.compile("[A-Za-z0-9._~+/=@-]{1,128}");
+  private static final TokenFormat FORMAT =
+      new TokenFormat(
+          "sealift-session1",
+          "SEALIFT-SESSION-V1",
+          KEY_ID.pattern(),
+          TokenFormat.RANDOM_ID,
+          TokenFormat.TIME,
+          TokenFormat.TIME);
+
+  public static SessionToken of(AccessKey key, String sessionId, Instant begun, Instant expires) {
+    return new SessionToken(
+        key.id(),
+        sessionId,
+        begun,
+        expires,
+        FORMAT.sign(key.secret(), key.id(), sessionId, begun, expires));
+  }
+
+  /** Whether an access key with this id can have sessions. */
+  public static boolean canName(String accessKeyId) {
+    return KEY_ID.matcher(accessKeyId).matches();
+  }
+
+  public static Optional<SessionToken> parse(String text) {
+    return FORMAT
+        .parse(text)
+        .map(
+            form ->
+                new SessionToken(
+                    form.group(1),
+                    form.group(2),
+                    TokenFormat.time(form.group(3)),
+                    TokenFormat.time(form.group(4)),
+                    form.group(5)));
+  }
+
+  public SessionToken until(Instant later, String secret) {
+    return of(new AccessKey(accessKeyId, secret), sessionId, begun, later);
+  }
+
+  public String text() {
+    return FORMAT.text(accessKeyId, sessionId, begun, expires, signature);
+  }
+
+  /**
+   * The second secret of the session, which the page sends in a header. Browsers send a cookie to
+   * every port of a host. So another server on that host can learn the token, but not this secret.
+   * It stays the same when the token is renewed.
+   */
+  public String pageSecret(String secret) {
+    return Hashes.hmacSha256Hex(
+        secret, "SEALIFT-PAGE-V1", accessKeyId, sessionId, String.valueOf(begun.getEpochSecond()));
+  }
+
+  /** Whether the text is the session's page secret. Compares in constant time. */
+  public boolean hasPageSecret(String secret, String given) {
+    return Hashes.equal(pageSecret(secret), given);
+  }
+
+  /** Whether the token was signed with this secret. Compares in constant time. */
+  public boolean isSignedWith(String secret) {
+    return Hashes.equal(FORMAT.sign(secret, accessKeyId, sessionId, begun, expires), signature);
+  }
+
+  @Override
+  public String toString() {
+    return "SessionToken[" + accessKeyId + ", " + expires + "]";
+  }
+}

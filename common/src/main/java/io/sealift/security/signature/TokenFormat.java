@@ -1,0 +1,54 @@
+package io.sealift.security.signature;
+
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The text and the signature of one kind of token. The text is a prefix, the fields and the
+ * signature, joined by dots. The signature is an HMAC-SHA256 of the purpose and the fields, so no
+ * token can replace one of another kind. Times are in epoch seconds. Thread-safe.
+ */
+final class TokenFormat {
+  static final String KEY_ID = "[\\x21-\\x7e]{1,128}";
+  static final String RANDOM_ID = "[a-z0-9]{8,64}";
+  static final String TIME = "[0-9]{1,11}";
+
+  private final String prefix;
+  private final String purpose;
+  private final Pattern form;
+
+  /** Takes a regular expression without groups for each field. */
+  TokenFormat(String prefix, String purpose, String... fields) {
+    this.prefix = prefix;
+    this.purpose = purpose;
+    this.form =
+        Pattern.compile(prefix + "\\.(" + String.join(")\\.(", fields) + ")\\.([0-9a-f]{64})");
+  }
+
+  /** Returns one group for each field, and then one for the signature. */
+  Optional<Matcher> parse(String text) {
+    return Optional.of(form.matcher(text)).filter(Matcher::matches);
+  }
+
+  static Instant time(String field) {
+    return Instant.ofEpochSecond(Long.parseLong(field));
+  }
+
+  String text(Object... fieldsAndSignature) {
+    return join(".", prefix, fieldsAndSignature);
+  }
+
+  String sign(String secret, Object... fields) {
+    return Hashes.hmacSha256Hex(secret, join("\n", purpose, fields));
+  }
+
+  private static String join(String separator, String first, Object... fields) {
+    StringBuilder text = new StringBuilder(first);
+    for (Object field : fields) {
+      text.append(separator).append(field instanceof Instant at ? at.getEpochSecond() : field);
+    }
+    return text.toString();
+  }
+}

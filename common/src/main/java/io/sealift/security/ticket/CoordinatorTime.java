@@ -1,0 +1,102 @@
+package io.sealift.security.ticket;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The coordinators' time, for an agent with a clock that may be wrong. Safe for use by many
+ * threads.
+ */
+public final class CoordinatorTime {
+  private final InstantSource wallClock;
+  private final InstantSource steady;
+  private volatile Optional<Duration> ahead = Optional.empty();
+  private Instant heardAt;
+  private volatile boolean isLive;
+
+  /** How far the announced time was ahead of the confirmed time. */
+  private Duration unconfirmed = Duration.ZERO;
+
+  /**
+   * Starts without a message from a coordinator.
+   *
+   * @param wallClock this machine's clock
+   * @param steady a clock that does not jump
+   */
+  public CoordinatorTime(InstantSource wallClock, InstantSource steady) {
+    this.wallClock = wallClock;
+    this.steady = steady;
+    this.heardAt = wallClock.instant();
+  }
+
+  /**
+   * What a restarted agent continues from.
+   *
+   * @param heardAt the time of the last announcement
+   * @param now that time, plus the time that the agent has run since
+   */
+  public record Estimate(Instant heardAt, Instant now) {}
+
+  /** Must be called when a coordinator has just announced its time, and the confirmed time. */
+  public synchronized void heard(Instant at, Instant confirmed) {
+    unconfirmed = Duration.between(confirmed, at);
+    heardAt = at;
+    ahead = Optional.of(Duration.between(steady.instant(), at));
+    isLive = true;
+  }
+
+  /**
+   * Takes a time that has passed: a saved estimate, or an announcement from before the start. It
+   * counts only until a coordinator is heard, and never sets the time back.
+   */
+  public synchronized void resume(Estimate past) {
+    if (isLive) {
+      return;
+    }
+    if (ahead.isEmpty() || past.heardAt().isAfter(heardAt)) {
+      heardAt = past.heardAt();
+    }
+    if (ahead.isEmpty() || past.now().isAfter(now())) {
+      ahead = Optional.of(Duration.between(steady.instant(), past.now()));
+    }
+  }
+
+  public synchronized Estimate estimate() {
+    return new Estimate(heardAt, now());
+  }
+
+  /** Returns the time since the last announcement. Empty if there was none since the start. */
+  public synchronized Optional<Duration> silence() {
+    return isLive ? Optional.of(Duration.between(heardAt, now())) : Optional.empty();
+  }
+
+  /** Returns the coordinators' time. Returns this machine's time if no other is known. */
+  public Instant now() {
+    return ahead.map(more -> steady.instant().plus(more)).orElseGet(wallClock::instant);
+  }
+
+  /** How far this machine's clock is ahead. Empty until a coordinator is heard. */
+  public Optional<Duration> clockOffset() {
+    return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
+  }
+
+  /** Returns the time for the start of a period that must not end early. */
+  public synchronized Instant latest() {
+    return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
+  }
+
+  /**
+   * Returns a time that has certainly come, for actions that cannot be undone: the earliest of this
+   * machine's, the coordinators' and the confirmed time. Before the first announcement, returns the
+   * epoch.
+   */
+  public synchronized Instant certain() {
+    return isLive
+        ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))
+        : Instant.EPOCH;
+  }
+}

@@ -1,0 +1,38 @@
+package io.sealift.security.ticket;
+
+import io.sealift.security.signature.Hashes;
+import java.security.KeyPair;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * Signs statements that must outlive the process, unlike tickets. The keys are derived from secrets
+ * that all coordinators share, so there is no further file to share or back up. Safe for use by
+ * many threads.
+ */
+public final class TextSigner {
+  private final List<KeyPair> keys;
+
+  /** The first secret signs. The others are older, and their signatures stay valid. */
+  public TextSigner(List<byte[]> secrets) {
+    this.keys =
+        secrets.stream()
+            .map(secret -> Ed25519.keyPairOf(Hashes.hmacSha256(secret, "sealift/1/signing-key")))
+            .toList();
+  }
+
+  /**
+   * Returns the signature in base64.
+   *
+   * @param purpose one line that says what the text is for. The signature is valid for no other
+   */
+  public String sign(String purpose, String text) {
+    return Base64.getEncoder()
+        .encodeToString(
+            Ed25519.sign(keys.get(0).getPrivate(), TextVerifier.message(purpose, text)));
+  }
+
+  public TextVerifier verifier() {
+    return new TextVerifier(keys.stream().map(KeyPair::getPublic).toList());
+  }
+}

@@ -1,0 +1,91 @@
+package io.sealift.security.ticket;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.runtime.schedule.SteadyClock;
+import java.nio.charset.StandardCharsets;
+import java.security.KeyPair;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * Signs tickets with a key pair that exists only while the process runs. The text of a ticket is
+ * {@code keyId.payload.signature}. Payload and signature are unpadded URL-safe base64, and the
+ * signature covers {@code keyId.payload}. Safe for use by many threads.
+ */
+public final class TicketSigner {
+  /** Enough for the targets that 30 regions copy at once. Each entry takes about 1 KiB. */
+  private static final int MAX_KEPT = 32_768;
+
+  private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+  private final JsonMessageCodec<TransferTicket> codec = JsonMessageCodec.of(TransferTicket.class);
+  private final String coordinatorId;
+  private final String keyId;
+  private final KeyPair keyPair;
+  private final InstantSource clock;
+
+  // A signature takes longer than the rest of a task, and the tasks of one snapshot contain the
+  // same tickets.
+  private final Cache<TransferTicket, String> signed =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_KEPT).build();
+
+  /**
+   * Creates a signer with a new key pair.
+   *
+   * @param coordinatorId the coordinator that signs; this key pair replaces its previous one
+   */
+  public TicketSigner(String coordinatorId) {
+    this(coordinatorId, new SteadyClock());
+  }
+
+  /**
+   * Creates a signer with a new key pair.
+   *
+   * @param clock decides when the signer's tickets expire
+   */
+  public TicketSigner(String coordinatorId, InstantSource clock) {
+    this.coordinatorId = coordinatorId;
+    this.keyPair = Ed25519.newKeyPair();
+    this.keyId = Ed25519.nameOf(keyPair.getPublic());
+    this.clock = clock;
+    // The first signature takes half a second. A standby must not need that after a takeover.
+    byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
+  }
+
+  /**
+   * The message that agents need before they accept this signer's tickets. It must be repeated
+   * regularly.
+   */
+  public DirectiveMessage.TicketKey announcement() {
+    String key = Ed25519.encode(keyPair.getPublic());
+    return new DirectiveMessage.TicketKey(
+        coordinatorId,
+        key,
+        clock.instant(),
+        Optional.empty(),
+        Optional.empty(),
+        ProgramRelease.CURRENT.version());
+  }
+
+  /** The current time, for the expiry of this signer's tickets. */
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** Returns the signed ticket as URL-safe text. The result is always the same for a ticket. */
+  public String sign(TransferTicket ticket) {
+    return signed.get(ticket, this::signAnew);
+  }
+
+  private String signAnew(TransferTicket ticket) {
+    String signedText = keyId + "." + BASE64.encodeToString(codec.encode(ticket));
+    byte[] signature =
+        Ed25519.sign(keyPair.getPrivate(), signedText.getBytes(StandardCharsets.US_ASCII));
+    return signedText + "." + BASE64.encodeToString(signature);
+  }
+}

@@ -1,0 +1,173 @@
+package io.sealift.security.ticket;
+
+import io.sealift.model.Right;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.PeerJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Accepts a ticket if its signer is known, it has not expired, and none of its rights was
+ * withdrawn. The clock of the coordinator that signed the ticket decides whether it has expired,
+ * because this machine's clock may be wrong by hours. The coordinator's announcements contain its
+ * time. Safe for use by many threads.
+ */
+public final class TicketVerifier {
+  private static final int MAX_TICKET_CHARACTERS = 8192;
+
+  /** No coordinator signs a ticket that is valid for longer, but an attacker might. */
+  public static final Duration MOST_VALIDITY = Duration.ofHours(1);
+
+  /** Later times are refused: calculations with them could overflow. A clock may start at 1970. */
+  private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
+
+  /** A signer's key, and how far its clock is ahead of this machine's clock. */
+  private record TrustedKey(String keyId, PublicKey key, Duration ahead) {}
+
+  private final Map<String, TrustedKey> byCoordinator = new ConcurrentHashMap<>();
+  private final Set<Right> withdrawn = ConcurrentHashMap.newKeySet();
+  private final InstantSource clock;
+  private volatile Runnable observer = () -> {};
+
+  /** Starts without trusted signers. The clock must not jump. */
+  public TicketVerifier(InstantSource clock) {
+    this.clock = clock;
+  }
+
+  /**
+   * Trusts tickets of this key from now on. The coordinator's previous key is no longer trusted.
+   *
+   * @param age how long ago the key was announced
+   * @throws IllegalArgumentException if the key is not valid, or its time is not plausible
+   */
+  public void trust(DirectiveMessage.TicketKey announced, Duration age) {
+    Duration ahead = Duration.between(clock.instant(), announced.at()).plus(age);
+    if (ahead.abs().compareTo(MOST_AHEAD) > 0) {
+      throw new IllegalArgumentException("at: is more than 200 years from this machine's clock");
+    }
+    PublicKey key = Ed25519.decode(announced.publicKey());
+    byCoordinator.put(announced.coordinatorId(), new TrustedKey(Ed25519.nameOf(key), key, ahead));
+  }
+
+  /**
+   * Stops trusting the tickets of a coordinator, because it has stopped or its key was withdrawn.
+   */
+  public void forget(String coordinatorId) {
+    byCoordinator.remove(coordinatorId);
+  }
+
+  /** Runs the observer whenever a transfer starts or continues with a valid ticket. */
+  public void onUse(Runnable other) {
+    observer = other;
+  }
+
+  public void withdraw(Right right) {
+    withdrawn.add(right);
+  }
+
+  public void restore(Right right) {
+    withdrawn.remove(right);
+  }
+
+  /** Whether the ticket names a key that is trusted now. Does not check the signature. */
+  public boolean knowsSignerOf(String ticket) {
+    return signer(ticket).isPresent();
+  }
+
+  private Optional<TrustedKey> signer(String ticket) {
+    String keyId = ticket.split("\\.", 2)[0];
+    return byCoordinator.values().stream().filter(key -> key.keyId().equals(keyId)).findFirst();
+  }
+
+  /**
+   * Returns the current time of the ticket's signer. If the signer is unknown, returns this
+   * machine's time.
+   */
+  public Instant timeOf(String ticket) {
+    return clock.instant().plus(signer(ticket).map(TrustedKey::ahead).orElse(Duration.ZERO));
+  }
+
+  /**
+   * Verifies a ticket and returns its content. The caller must still compare region, snapshot and
+   * segment with the request.
+   *
+   * @throws TicketRefusedException if the ticket was not signed by a trusted key, or has expired
+   */
+  public TransferTicket verify(String text) throws TicketRefusedException {
+    if (text.length() > MAX_TICKET_CHARACTERS) {
+      throw new TicketRefusedException("ticket is too long");
+    }
+    String[] parts = text.split("\\.", -1);
+    if (parts.length != 3) {
+      throw new TicketRefusedException("ticket is malformed");
+    }
+    TrustedKey trusted = requireSigner(text);
+    byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
+    if (!Ed25519.verifies(trusted.key(), signed, decode(parts[2]))) {
+      throw new TicketRefusedException("ticket's signature does not match");
+    }
+    TransferTicket ticket;
+    try {
+      ticket = PeerJson.read(decode(parts[1]), TransferTicket.class);
+    } catch (NewerReleaseException e) {
+      throw new TicketRefusedException(e);
+    } catch (IOException e) {
+      throw new TicketRefusedException("ticket is malformed");
+    }
+    Instant now = clock.instant().plus(trusted.ahead());
+    if (now.isAfter(ticket.expires())) {
+      throw new TicketRefusedException("ticket has expired");
+    }
+    if (ticket.expires().isAfter(now.plus(MOST_VALIDITY))) {
+      throw new TicketRefusedException("ticket is valid for longer than allowed");
+    }
+    requireNotWithdrawn(text, ticket);
+    return ticket;
+  }
+
+  /**
+   * Must be called repeatedly while a transfer runs with an accepted ticket. A transfer that
+   * started in time may continue after the ticket has expired.
+   *
+   * @throws TicketRefusedException if the signer's key or one of the rights was withdrawn
+   */
+  public void requireNotWithdrawn(String text, TransferTicket ticket)
+      throws TicketRefusedException {
+    requireSigner(text);
+    for (Right right : ticket.rights()) {
+      if (withdrawn.contains(right)) {
+        throw new TicketRefusedException("ticket needs %s, which was withdrawn".formatted(right));
+      }
+    }
+    observer.run();
+  }
+
+  private TrustedKey requireSigner(String ticket) throws TicketRefusedException {
+    return signer(ticket)
+        .orElseThrow(() -> new TicketRefusedException("ticket is signed by an unknown key"));
+  }
+
+  private static byte[] decode(String text) throws TicketRefusedException {
+    try {
+      byte[] bytes = Base64.getUrlDecoder().decode(text);
+      // The decoder ignores the unused bits of the last character, but a ticket must have only one
+      // spelling.
+      if (!Base64.getUrlEncoder().withoutPadding().encodeToString(bytes).equals(text)) {
+        throw new TicketRefusedException("ticket is malformed");
+      }
+      return bytes;
+    } catch (IllegalArgumentException e) {
+      throw new TicketRefusedException("ticket is malformed");
+    }
+  }
+}

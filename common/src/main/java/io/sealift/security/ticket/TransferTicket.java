@@ -1,0 +1,126 @@
+package io.sealift.security.ticket;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.model.Right;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.TaskHead;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A coordinator's short permission to move bytes or a data key of one snapshot, to try a key, or to
+ * inspect files. Pulls and grants are for the agents of one region. Each proves its identity by its
+ * own signature. Anyone who holds a ticket for an upload or a download can use it, so tickets must
+ * not be logged.
+ */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+public sealed interface TransferTicket {
+  /** The region that the ticket is for. Agents of other regions refuse it. */
+  RegionId region();
+
+  Instant expires();
+
+  /** The rights that the ticket needs. If one of them is withdrawn, agents refuse the ticket. */
+  default Set<Right> rights() {
+    return Set.of();
+  }
+
+  /**
+   * Allows the agents of the region {@code target} to fetch the sealed segments {@code
+   * [firstSegment, endSegment)}, the manifest that names their files, and their patches against
+   * {@code older}.
+   */
+  record Pull(
+      CopyJobId jobId,
+      RegionId region,
+      RegionId target,
+      SnapshotId snapshotId,
+      int firstSegment,
+      int endSegment,
+      Optional<Older> older,
+      Instant expires)
+      implements TransferTicket {}
+
+  /**
+   * The older version for the patches of a {@link Pull}.
+   *
+   * @param atTarget the target's snapshot
+   * @param atSource the source's copy of it, if the source and the importer may read it anyway.
+   *     Otherwise, a patch may use only its whole pages
+   */
+  record Older(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
+
+  /**
+   * Allows the agents of the region {@code target} to receive the snapshot's data key. It is sealed
+   * for the public key of the agent that asks.
+   */
+  record Grant(
+      CopyJobId jobId, RegionId region, RegionId target, SnapshotId snapshotId, Instant expires)
+      implements TransferTicket {}
+
+  /** Allows a user to transfer the blocks of one disk. */
+  sealed interface OfUser extends TransferTicket {
+    /** The account that requested the ticket. All its transfers share its places at an agent. */
+    AccountId account();
+
+    SnapshotId snapshotId();
+  }
+
+  /**
+   * Allows the upload of an import's blocks. The agent seals them with the data key in {@code
+   * prepared}, and reports them for the task in {@code head}.
+   *
+   * @param compressed whether the store may compress the blocks
+   * @param base an older version in the region. Its blocks need not be uploaded again
+   * @param roomBytes the rest of the account's quota in the region; empty without a quota
+   */
+  record Upload(
+      AccountId account,
+      TaskHead head,
+      SnapshotGeometry geometry,
+      boolean compressed,
+      PreparedSnapshot prepared,
+      Optional<SnapshotId> base,
+      Optional<Long> roomBytes,
+      Set<Right> rights,
+      Instant expires)
+      implements OfUser {
+    public Upload {
+      rights = Set.copyOf(rights);
+    }
+
+    @Override
+    public RegionId region() {
+      return head.region();
+    }
+
+    @Override
+    public SnapshotId snapshotId() {
+      return prepared.snapshotId();
+    }
+  }
+
+  /** Allows the download of the snapshot's decrypted blocks, if it has this digest. */
+  record Download(
+      AccountId account,
+      RegionId region,
+      SnapshotId snapshotId,
+      DiskDigest digest,
+      Set<Right> rights,
+      Instant expires)
+      implements OfUser {
+    public Download {
+      rights = Set.copyOf(rights);
+    }
+  }
+
+  /** Allows the trial of a key. The request's body must have this hash, and names the key. */
+  record TryKey(RegionId region, String bodySha256, Instant expires) implements TransferTicket {}
+}

@@ -1,0 +1,53 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+
+/** The PEM files of a certificate and its key. They may be replaced at any time. */
+public record CertificateFiles(Path certificate, Path key) {
+  /** No certificate has expired at this time. For agents, which start with any clock. */
+  public static final Instant IGNORE_EXPIRY = Instant.MIN;
+
+  /**
+   * Reads both files.
+   *
+   * @throws IOException if a file cannot be read, the files do not belong together, or the
+   *     certificate has expired; the message names the file
+   */
+  public TlsCertificate load(Instant now) throws IOException {
+    List<X509Certificate> chain = Pem.certificates(certificate);
+    TlsCertificate loaded = new TlsCertificate(chain, Pem.privateKey(key));
+    if (!belongTogether(chain.get(0).getPublicKey(), loaded.key())) {
+      throw new IOException("%s: is not the key to %s".formatted(key, certificate));
+    }
+    Expiry.requireValid(certificate, loaded.expiresAt(), now);
+    return loaded;
+  }
+
+  private static boolean belongTogether(PublicKey open, PrivateKey secret) {
+    String algorithm =
+        switch (secret.getAlgorithm()) {
+          case "EC" -> "SHA256withECDSA";
+          case "RSA" -> "SHA256withRSA";
+          default -> "Ed25519";
+        };
+    try {
+      Signature signature = Signature.getInstance(algorithm);
+      signature.initSign(secret);
+      signature.update((byte) 0); // Java 17 cannot verify Ed25519 without a message.
+      byte[] signed = signature.sign();
+      signature.initVerify(open);
+      signature.update((byte) 0);
+      return signature.verify(signed);
+    } catch (GeneralSecurityException e) {
+      return false; // The two keys are of different kinds.
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.sealift.security.tls;
+
+import io.sealift.runtime.schedule.Schedule;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects when a certificate's files are replaced, and passes on the new certificate. While the two
+ * files do not belong together, the old certificate stays: perhaps only one of them was replaced so
+ * far. Checks every ten seconds, on a separate thread.
+ */
+public final class CertificateMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CertificateMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final CertificateFiles files;
+  private final InstantSource clock;
+  private final Consumer<TlsCertificate> onReplaced;
+  private final Schedule repeating = new Schedule("certificate-monitor");
+  private volatile TlsCertificate current;
+  private volatile String problem = "";
+
+  CertificateMonitor(
+      CertificateFiles files,
+      TlsCertificate current,
+      InstantSource clock,
+      Consumer<TlsCertificate> onReplaced) {
+    this.files = files;
+    this.current = current;
+    this.clock = clock;
+    this.onReplaced = onReplaced;
+  }
+
+  /**
+   * Starts the checks.
+   *
+   * @param current the certificate in use
+   * @param onReplaced receives the new certificate, on the thread of this watch
+   */
+  public static CertificateMonitor start(
+      CertificateFiles files,
+      TlsCertificate current,
+      InstantSource clock,
+      Consumer<TlsCertificate> onReplaced) {
+    CertificateMonitor watch = new CertificateMonitor(files, current, clock, onReplaced);
+    watch.repeating.repeat(INTERVAL, INTERVAL, watch::look);
+    return watch;
+  }
+
+  /** Like {@link #start}, but shows the substitute until the files can be used. */
+  public static CertificateMonitor startWith(
+      TlsCertificate substitute, CertificateFiles files, InstantSource clock) {
+    CertificateMonitor watch = start(files, substitute, clock, replaced -> {});
+    watch.look();
+    return watch;
+  }
+
+  public TlsCertificate current() {
+    return current;
+  }
+
+  /** Why the files could not be used at the last check. */
+  public Optional<String> problem() {
+    return Optional.of(problem).filter(reason -> !reason.isEmpty());
+  }
+
+  public Instant expiresAt() {
+    return current.expiresAt();
+  }
+
+  // An exception from "onReplaced" must not end the checks.
+  @SuppressWarnings("checkstyle:IllegalCatch")
+  void look() {
+    try {
+      TlsCertificate found = files.load(clock.instant());
+      problem = "";
+      if (!found.chain().equals(current.chain())) {
+        onReplaced.accept(found);
+        current = found;
+        LOGGER
+            .atInfo()
+            .addKeyValue("file", files.certificate())
+            .addKeyValue("expiresAt", found.expiresAt())
+            .log("certificate replaced");
+      }
+    } catch (IOException | RuntimeException e) {
+      complain(String.valueOf(e.getMessage()));
+    }
+  }
+
+  // Log each problem once, not every ten seconds.
+  private void complain(String reason) {
+    if (!reason.equals(problem)) {
+      problem = reason;
+      LOGGER.atWarn().addKeyValue("reason", reason).log("certificate cannot be replaced");
+    }
+  }
+
+  @Override
+  public void close() {
+    repeating.close();
+  }
+}

@@ -1,0 +1,28 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.util.Optional;
+
+/** Explains why a server's certificate was refused. */
+public final class CertificateProblem {
+  private CertificateProblem() {}
+
+  /** Returns the reason among the causes, if it is neither a wrong name nor a wrong authority. */
+  public static Optional<String> of(Throwable error) {
+    for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateExpiredException) {
+        return Optional.of(
+            "has expired (%s); renew it, or check the clocks".formatted(cause.getMessage()));
+      } else if (cause instanceof CertificateNotYetValidException) {
+        return Optional.of("is not valid yet (%s); check the clocks".formatted(cause.getMessage()));
+      } else if (cause instanceof CertificateException
+          && cause.getCause() instanceof IOException unreadable) {
+        return Optional.of("cannot be checked: " + unreadable.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,41 @@
+package io.sealift.security.tls;
+
+import io.sealift.runtime.config.ConfigCheck;
+import io.sealift.runtime.config.ConfigKey;
+import io.sealift.runtime.config.ConfigValues;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** The settings for a certificate file and its key file. Either both must be set, or none. */
+public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> key)
+    implements ConfigCheck {
+  public Optional<CertificateFiles> read(ConfigValues values) {
+    return values
+        .find(certificate)
+        .flatMap(file -> values.find(key).map(secret -> new CertificateFiles(file, secret)));
+  }
+
+  /**
+   * Ignores the expiry: a role with wrong settings is not restarted, and the clock may be wrong.
+   */
+  @Override
+  public List<String> problems(ConfigValues values) {
+    boolean hasCertificate = values.find(certificate).isPresent();
+    if (hasCertificate != values.find(key).isPresent()) {
+      ConfigKey<Path> given = hasCertificate ? certificate : key;
+      ConfigKey<Path> missing = hasCertificate ? key : certificate;
+      return List.of("%s: is required together with %s".formatted(missing.name(), given.name()));
+    }
+    try {
+      Optional<CertificateFiles> files = read(values);
+      if (files.isPresent()) {
+        TlsCertificate unused = files.get().load(CertificateFiles.IGNORE_EXPIRY);
+      }
+      return List.of();
+    } catch (IOException e) {
+      return List.of("%s: %s".formatted(certificate.name(), e.getMessage()));
+    }
+  }
+}

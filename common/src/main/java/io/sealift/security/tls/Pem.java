@@ -1,0 +1,207 @@
+package io.sealift.security.tls;
+
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.OpenedFile;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Messages
+ * name the file, but never quote it.
+ */
+public final class Pem {
+  private static final Pattern KEY =
+      Pattern.compile(
+          "-----BEGIN (RSA |EC |)PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END \\1PRIVATE KEY-----");
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\\s]+-----END CERTIFICATE-----\\s*");
+  private static final Base64.Encoder LINES =
+      Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
+  private static final long MAX_BYTES = 256 << 10;
+  private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
+
+  // Identifiers in DER. The curves are P-256, P-384 and P-521.
+  private static final String RSA_ID = "06092a864886f70d0101010500";
+  private static final String EC_ID = "06072a8648ce3d0201";
+  private static final List<String> CURVE_IDS =
+      List.of("06082a8648ce3d030107", "06052b81040022", "06052b81040023");
+
+  private Pem() {}
+
+  /** Returns the certificates as text, one after the other. */
+  public static String of(Collection<X509Certificate> certificates) {
+    StringBuilder text = new StringBuilder();
+    certificates.forEach(each -> text.append(block("CERTIFICATE", toDer(List.of(each)))));
+    return text.toString();
+  }
+
+  /** Returns the bytes of the certificates, one after the other. */
+  public static byte[] toDer(List<X509Certificate> certificates) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      for (X509Certificate certificate : certificates) {
+        bytes.writeBytes(certificate.getEncoded());
+      }
+    } catch (CertificateException e) {
+      throw new IllegalStateException("cannot encode a certificate", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Returns the key as text, in PKCS#8 and not encrypted. So the file's permissions must protect
+   * it.
+   */
+  public static String of(PrivateKey key) {
+    return block("PRIVATE KEY", key.getEncoded());
+  }
+
+  private static String block(String kind, byte[] content) {
+    return "-----BEGIN %s-----\n%s\n-----END %s-----\n"
+        .formatted(kind, LINES.encodeToString(content), kind);
+  }
+
+  /**
+   * Reads a file's certificates. The first one is the owner's, or the newest of several
+   * authorities. The file may also contain a key.
+   *
+   * @throws IOException if the file cannot be read, or contains no certificate
+   */
+  public static List<X509Certificate> certificates(Path file) throws IOException {
+    return certificates(file.toString(), new String(read(file), StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Reads the certificates in a text.
+   *
+   * @param source names the text in messages
+   */
+  public static List<X509Certificate> certificates(String source, String text) throws IOException {
+    List<X509Certificate> certificates = fromDer(source, blocks(text));
+    if (certificates.isEmpty()) {
+      throw new IOException("%s: has no certificate".formatted(source));
+    }
+    return certificates;
+  }
+
+  /** Reads the result of {@link #toDer}, or blocks of PEM. There may be none. */
+  public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
+    try {
+      CertificateFactory factory = CertificateFactory.getInstance("X.509");
+      List<X509Certificate> certificates = new ArrayList<>();
+      for (Certificate found : factory.generateCertificates(new ByteArrayInputStream(bytes))) {
+        certificates.add((X509Certificate) found);
+      }
+
+      return List.copyOf(certificates);
+    } catch (CertificateException e) {
+      throw new IOException("%s: is not a PEM file of certificates".formatted(source), e);
+    }
+  }
+
+  private static byte[] blocks(String text) {
+    Matcher matcher = CERTIFICATE.matcher(text);
+    StringBuilder blocks = new StringBuilder();
+    while (matcher.find()) {
+      blocks.append(matcher.group());
+    }
+    return blocks.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /**
+   * Reads a file's private key, which must not be encrypted.
+   *
+   * @throws IOException if the file cannot be read, or contains no such key
+   */
+  public static PrivateKey privateKey(Path file) throws IOException {
+    Matcher matcher = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
+    if (!matcher.find()) {
+      throw noKey(file);
+    }
+    byte[] content;
+    try {
+      content = pkcs8(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2)));
+    } catch (IllegalArgumentException e) {
+      throw noKey(file);
+    }
+    for (String algorithm : ALGORITHMS) {
+      Optional<PrivateKey> key = privateKey(algorithm, content);
+      if (key.isPresent()) {
+        return key.get();
+      }
+    }
+    throw noKey(file);
+  }
+
+  /** Java reads only PKCS#8. Programs such as acme.sh and lego write OpenSSL's older formats. */
+  private static byte[] pkcs8(String kind, byte[] content) {
+    if (kind.isEmpty()) {
+      return content;
+    }
+    String key = HexFormat.of().formatHex(content);
+    String algorithm =
+        kind.equals("RSA ")
+            ? RSA_ID
+            : EC_ID + CURVE_IDS.stream().filter(key::contains).findFirst().orElse("");
+    // A sequence of the version 0, the algorithm, and the key's bytes.
+    return HexFormat.of().parseHex(der("30", "020100" + der("30", algorithm) + der("04", key)));
+  }
+
+  private static String der(String tag, String hex) {
+    int bytes = hex.length() / 2;
+    String length = HexFormat.of().toHexDigits((short) bytes);
+    return tag
+        + (bytes > 0xff ? "82" + length : (bytes > 0x7f ? "81" : "") + length.substring(2))
+        + hex;
+  }
+
+  private static IOException noKey(Path file) {
+    return new IOException("%s: has no unencrypted private key".formatted(file));
+  }
+
+  private static Optional<PrivateKey> privateKey(String algorithm, byte[] content) {
+    try {
+      return Optional.of(
+          KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(content)));
+    } catch (InvalidKeySpecException e) {
+      return Optional.empty();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no " + algorithm, e);
+    }
+  }
+
+  private static byte[] read(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(file + ": " + Directories.whyNoFile(file));
+    }
+    if (!Files.isReadable(file)) {
+      throw new IOException("%s: the user %s may not read it".formatted(file, ActingUser.name()));
+    }
+    if (Files.size(file) > MAX_BYTES) {
+      throw new IOException("%s: is larger than 256 KiB".formatted(file));
+    }
+    return OpenedFile.readAllBytes(file);
+  }
+}

@@ -1,0 +1,60 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Trusts only the authorities in a PEM file. */
+public final class TrustedAuthorities {
+  private TrustedAuthorities() {}
+
+  /**
+   * Returns a TLS context for clients that accepts servers with certificates of these authorities.
+   *
+   * @throws IOException if the file cannot be read; the message names it
+   */
+  public static SSLContext context(Path file) throws IOException {
+    return context(Pem.certificates(file));
+  }
+
+  public static SSLContext context(List<X509Certificate> authorities) throws IOException {
+    return context(managers(authorities));
+  }
+
+  public static SSLContext context(TrustManager... trust) {
+    return context("TLS", new KeyManager[0], trust);
+  }
+
+  static SSLContext context(String protocol, KeyManager[] own, TrustManager... trust) {
+    try {
+      SSLContext context = SSLContext.getInstance(protocol);
+      context.init(own, trust, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no " + protocol, e);
+    }
+  }
+
+  static TrustManager[] managers(List<X509Certificate> authorities) throws IOException {
+    try {
+      KeyStore trusted = KeyStore.getInstance("PKCS12");
+      trusted.load(null, null);
+      for (int i = 0; i < authorities.size(); i++) {
+        trusted.setCertificateEntry("authority-" + i, authorities.get(i));
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(trusted);
+      return trust.getTrustManagers();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK has no TLS", e);
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Signatures of requests with an account's access key. Does not know the accounts. */
-@NullMarked
-package io.sealift.signature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Metrics, log format and traces of a role. Does not measure anything itself. */
-@NullMarked
-package io.sealift.telemetry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Certificates in files, and the rules by which clients trust the certificate of a server. */
-@NullMarked
-package io.sealift.tls;
-
-import org.jspecify.annotations.NullMarked;

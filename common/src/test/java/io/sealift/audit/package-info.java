@@ -1,4 +1,0 @@
-@NullMarked
-package io.sealift.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,86 @@
+package io.sealift.blocks.patch;
+
+import static io.sealift.blocks.patch.MemoryDisk.BLOCK;
+import static io.sealift.blocks.patch.MemoryDisk.PAGE;
+import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.patch.MemoryPatch.Knowledge;
+import io.sealift.blocks.transfer.SegmentReceiver;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Data that has moved by less than a page, and so lies across the ends of blocks. */
+class AnyOffsetTest {
+  private static final int OVERHEAD = 2 * PAGE;
+
+  private final MemoryDisk older = new MemoryDisk(SEGMENT).put(0, SEGMENT, 1);
+
+  /** The older disk, with so many new bytes at its start. */
+  private MemoryDisk movedBy(int bytes) {
+    return new MemoryDisk(SEGMENT).put(0, bytes, 2).copy(bytes, SEGMENT - bytes, older, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 63, 2048, PAGE - 1, BLOCK + 7})
+  void onlyTheNewBytesCross(int distance) throws Exception {
+    assertThat(MemoryPatch.cost(older, movedBy(distance), Knowledge.SURVEY))
+        .isLessThan(distance + PAGE + OVERHEAD);
+  }
+
+  @Test
+  void itFindsTheLastPageOfADiskWithAnOddSize() throws Exception {
+    MemoryDisk newer = new MemoryDisk(SEGMENT - 1536).copy(0, SEGMENT - 1536, older, 1536);
+    Unit unit = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
+
+    assertThat(
+            UnitPlan.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), Reuse.ANY_BYTES).steps())
+        .containsExactly(new Step(PAGE - 1536, Step.NEW), new Step(SEGMENT - PAGE, PAGE));
+  }
+
+  @Test
+  void damageInTheOlderVersionCostsOnlyItsPages() throws Exception {
+    MemoryDisk newer = movedBy(100);
+
+    assertThat(MemoryPatch.cost(older.damage(5), newer, Knowledge.SURVEY))
+        .isBetween((long) BLOCK, (long) BLOCK + 2 * PAGE + OVERHEAD);
+  }
+
+  @Test
+  void aSenderOfWholePagesFindsOnlyThose() throws Exception {
+    assertThat(MemoryPatch.cost(older, movedBy(1), Knowledge.WHOLE_PAGES)).isEqualTo(SEGMENT);
+    assertThat(MemoryPatch.cost(older, movedBy(PAGE), Knowledge.WHOLE_PAGES)).isEqualTo(2 * PAGE);
+  }
+
+  /**
+   * The sender claims a block with its guess of one old byte, and sees whether the block is
+   * missing.
+   */
+  @Test
+  void aSenderThatMayNotSearchCannotSeeARightGuess() throws Exception {
+    older.bytes()[5 * PAGE] = 42;
+
+    assertThat(isTaken(42, Reuse.WHOLE_PAGES)).isEqualTo(isTaken(43, Reuse.WHOLE_PAGES));
+    assertThat(isTaken(42, Reuse.ANY_BYTES)).isNotEqualTo(isTaken(43, Reuse.ANY_BYTES));
+  }
+
+  private boolean isTaken(int guess, Reuse reuse) throws FailureException {
+    MemoryDisk claimed = new MemoryDisk(BLOCK);
+    claimed.bytes()[0] = (byte) guess;
+    UnitPlan plan =
+        new UnitPlan(List.of(), List.of(new Step(1, 5 * PAGE), new Step(BLOCK - 1, Step.ZEROS)));
+    try (CheckedBlock buffer = new CheckedBlock(BLOCK)) {
+      return new SegmentReceiver(claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
+          .apply(
+              MemoryPatch.unit(claimed.geometry(), 1, plan, new byte[0]),
+              new UnitApplier(older.asOlder(), reuse, StopSignal.NONE),
+              new UnitBuffers()::lend);
+    }
+  }
+}

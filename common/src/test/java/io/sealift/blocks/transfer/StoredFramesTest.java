@@ -1,0 +1,98 @@
+package io.sealift.blocks.transfer;
+
+import static io.sealift.blocks.patch.MemoryDisk.BLOCK;
+import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.blocks.patch.MemoryDisk;
+import io.sealift.blocks.transfer.LinkSpeed.Way;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.protocol.message.Transfer;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A sender that keeps its blocks compressed, or that has other blocks than it claims. */
+class StoredFramesTest {
+  private final MemoryDisk newer = new MemoryDisk(SEGMENT).compressed();
+
+  /** Each block has 100 bytes that cannot be compressed. */
+  StoredFramesTest() {
+    IntStream.range(0, 16).forEach(block -> newer.put(block * BLOCK, 100, block));
+  }
+
+  @BeforeAll
+  static void warmUp() {
+    MemoryTransfer.warmUp();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"AUTO, true", "COMPACT, true", "PLAIN, false", "FULL, false"})
+  void blocksCrossCompressedOnlyIfTheModeAllowsIt(Transfer mode, boolean isShorter) {
+    MemoryTransfer transfer = new MemoryTransfer(newer);
+    transfer.mode = mode;
+
+    long bytes = transfer.onto(new MemoryDisk(1), Way.UNCHANGED).assertDelivered().receivedBytes;
+
+    assertThat(bytes).isBetween(isShorter ? 1600L : SEGMENT, isShorter ? 3200L : SEGMENT);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Way.class)
+  void aForgedBlockIsNeverWritten(Way way) {
+    MemoryTransfer transfer = new MemoryTransfer(newer.forge(5)).onto(new MemoryDisk(1), way);
+
+    assertThat(transfer.receiverFailure.map(FailureException::code))
+        .contains(FailureCode.DIGEST_MISMATCH);
+    assertThat(transfer.writtenBlocks.get(5)).isFalse();
+  }
+
+  @Test
+  void tinyFramesThatArriveAtOnceSayNothingAboutTheLink() {
+    LinkSpeed link = new LinkSpeed();
+
+    assertThat(measuredBlocks(link, 0)).isEqualTo(16);
+    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNKNOWN);
+  }
+
+  /** Otherwise a disk with few changes in each segment would never be sent as a patch. */
+  @Test
+  void tinyFramesThatTakeLongShowASlowLink() {
+    LinkSpeed link = new LinkSpeed();
+
+    assertThat(measuredBlocks(link, 50)).isEqualTo(2);
+    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.PATCH);
+  }
+
+  /** Returns how many blocks are fetched to measure a link on which each fetch takes this long. */
+  private int measuredBlocks(LinkSpeed link, long millis) {
+    MemoryTransfer transfer = new MemoryTransfer(newer);
+    transfer.run(
+        (source, writer) -> {
+          SegmentSource timed =
+              (blocks, arrivals) ->
+                  new LinkSpeed.Sample(
+                      source.fetch(blocks, arrivals).bytes(),
+                      TimeUnit.MILLISECONDS.toNanos(millis));
+          var unused = MemoryTransfer.receiver(source, writer).wantsPatch(timed, link, Way.UNKNOWN);
+        });
+    return transfer.writtenBlocks.cardinality();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PLAIN, true", "FULL, true", "COMPACT, false"})
+  void aSenderThatMayNotMakeUnitsRefusesTheirRequest(Transfer mode, boolean makesUnits) {
+    MemoryTransfer transfer = new MemoryTransfer(newer);
+    transfer.mode = mode;
+    transfer.makesUnits = makesUnits;
+
+    assertThat(transfer.onto(new MemoryDisk(1), Way.PATCH).senderFailure.orElseThrow())
+        .hasMessage("did not expect this message: WANT_UNITS");
+    assertThat(transfer.link.sender.sent()).as("only the list of blocks").hasSize(1);
+  }
+}

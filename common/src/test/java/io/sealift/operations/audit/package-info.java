@@ -1,0 +1,4 @@
+@NullMarked
+package io.sealift.operations.audit;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package io.sealift.operations.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.security.signature.Hashes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups and small files of a later release. */
+class NewerFilesTest {
+  private static final RecoveryKey KEY = SealedBackupTest.KEY;
+  private static final String MAKER = KEY.headOffice().publicKey();
+
+  @TempDir private Path home;
+
+  record Inner(int size) {}
+
+  record Saved(Inner inner, Optional<String> note) {}
+
+  private SealedBackup held(int format, String field) throws IOException {
+    byte[] header =
+        StrictJson.bytes(
+            Map.of(
+                "label",
+                SealedBackupTest.label("a"),
+                "recoveryKey",
+                KEY.publicHalf().fingerprint(),
+                "signer",
+                MAKER,
+                field,
+                "99.0.0"));
+    byte[] context =
+        ByteBuffer.allocate(7 + header.length)
+            .put(new byte[] {'S', 'L', 'B', 'K', (byte) format})
+            .putShort((short) header.length)
+            .put(header)
+            .array();
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    file.write(context);
+    try (OutputStream plain = KEY.publicHalf().encrypt(context, file)) {
+      plain.write(7);
+    }
+    file.write(
+        Base64.getDecoder()
+            .decode(
+                KEY.headOffice().sign("sealift/1/backup", Hashes.sha256Hex(file.toByteArray()))));
+    BackupDirectory holder = new BackupDirectory(home);
+    holder.add(SealedBackup.read("file", file.toByteArray()), SealedBackupTest.NOW);
+    holder.prune(SealedBackupTest.NOW);
+    return holder.list().get(0).backup();
+  }
+
+  @Test
+  void aBackupWithANewFieldOpens() throws IOException {
+    assertThat(held(DataFormat.CURRENT, "later").content(KEY, MAKER)).containsExactly(7);
+  }
+
+  @Test
+  void aHolderKeepsABackupThatItCannotOpen() throws IOException {
+    SealedBackup backup = held(DataFormat.CURRENT + 1, PeerJson.NEEDS_RELEASE);
+
+    assertThatThrownBy(() -> backup.content(KEY, MAKER))
+        .hasMessageContaining("needs Sealift 99.0.0");
+    assertThatThrownBy(() -> backup.content(KEY, "another")).hasMessageContaining("is forged");
+  }
+
+  @Test
+  void anUpdateKeepsUnknownFields() throws IOException {
+    Path file =
+        Files.writeString(
+            home.resolve("a"), "{\"inner\":{\"size\":1,\"x\":2},\"note\":\"n\",\"y\":3}");
+    Saved changed = new Saved(new Inner(1), Optional.empty());
+
+    JsonFile.update(file, changed);
+
+    assertThat(file).hasContent("{\"inner\":{\"size\":1,\"x\":2},\"y\":3}");
+    assertThat(JsonFile.read(file, Saved.class)).contains(changed);
+    Files.writeString(file, "{\"needsRelease\":\"99.0.0\"}");
+    assertThatThrownBy(() -> JsonFile.update(file, changed)).hasMessageContaining("99.0.0");
+    assertThatThrownBy(() -> JsonFile.read(file, Saved.class)).hasMessageContaining("99.0.0");
+  }
+}

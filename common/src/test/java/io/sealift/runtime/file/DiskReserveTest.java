@@ -1,0 +1,43 @@
+package io.sealift.runtime.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DiskReserveTest {
+  @TempDir Path directory;
+
+  @Test
+  void aDiskWithMoreThanItsReserveHasRoom() throws IOException {
+    DiskReserve reserve = new DiskReserve(directory, 0);
+
+    reserve.require();
+    assertThat(reserve.freeBytes()).isPositive();
+    assertThat(reserve.shortage()).isEmpty();
+  }
+
+  @Test
+  void aDirectoryThatIsGoneHasNoSpace() throws IOException {
+    Path gone = Files.createDirectory(directory.resolve("gone"));
+    DiskReserve reserve = new DiskReserve(gone, 0);
+    Files.delete(gone);
+
+    assertThat(reserve.shortage()).contains("the disk of %s does not answer".formatted(gone));
+    assertThatThrownBy(reserve::freeBytes).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aReserveThatIsTouchedIsNamedWithItsDisk() throws IOException {
+    DiskReserve reserve = new DiskReserve(directory, Long.MAX_VALUE);
+
+    assertThat(reserve.freeBytes()).isZero();
+    assertThatThrownBy(reserve::require)
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("no space left on the disk of " + directory);
+  }
+}

@@ -1,0 +1,30 @@
+package io.sealift.runtime.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class BackoffTest {
+  @Test
+  void pausesDoubleUpToTheLimit() {
+    assertThat(IntStream.rangeClosed(0, 7).mapToObj(tries -> Backoff.TASK.after(tries).toMillis()))
+        .containsExactly(500L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 16_000L);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anyNumberOfTriesEndsAtTheLongestPause(Backoff backoff) {
+    assertThat(backoff.after(Integer.MAX_VALUE)).isEqualTo(backoff.longest());
+  }
+
+  @Test
+  void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
+    assertThat(new Retries(Backoff.REPAIR, Duration.ofSeconds(59)).isOver()).isTrue();
+    assertThat(new Retries(Backoff.REPAIR, Duration.ofHours(1)).isOver()).isFalse();
+    assertThat(new Retries(Backoff.REPAIR).isOver()).isFalse();
+  }
+}

@@ -1,0 +1,77 @@
+package io.sealift.security.ticket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class CoordinatorTimeTest {
+  private static final Instant NOW = Instant.parse("2026-01-02T12:00:00Z");
+  private Instant now = NOW;
+  private Duration error = Duration.ofDays(400);
+  private final CoordinatorTime time = new CoordinatorTime(() -> now.plus(error), () -> now);
+
+  @Test
+  void untilACoordinatorIsHeardNoTimeIsCertain() {
+    assertThat(time.now()).isEqualTo(NOW.plus(error));
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+  }
+
+  @Test
+  void aSavedTimeRunsOnAndNeverGoesBackButIsNotCertain() {
+    Instant saved = NOW.minusSeconds(9_000);
+    time.resume(new CoordinatorTime.Estimate(saved.minusSeconds(60), saved));
+    time.resume(new CoordinatorTime.Estimate(saved.minusSeconds(90), saved.minusSeconds(90)));
+    now = NOW.plusSeconds(5);
+
+    assertThat(time.estimate())
+        .isEqualTo(new CoordinatorTime.Estimate(saved.minusSeconds(60), saved.plusSeconds(5)));
+    assertThat(time.silence()).isEmpty();
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+  }
+
+  @Test
+  void anAnnouncementOverridesASavedTime() {
+    time.heard(NOW, NOW);
+    time.resume(new CoordinatorTime.Estimate(Instant.MAX, Instant.MAX));
+    now = NOW.plusSeconds(5);
+
+    assertThat(time.now()).isEqualTo(now);
+    assertThat(time.silence()).contains(Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aClockThatIsAheadIsPutRight() {
+    time.heard(NOW, NOW);
+    now = NOW.plusSeconds(60);
+
+    assertThat(time.now()).isEqualTo(now);
+    assertThat(time.certain()).isEqualTo(now);
+  }
+
+  @Test
+  void ofTwoClocksTheEarlierIsCertain() {
+    error = Duration.ofDays(-400);
+    time.heard(NOW, NOW);
+
+    assertThat(time.now()).isEqualTo(NOW);
+    assertThat(time.certain()).isEqualTo(NOW.plus(error));
+  }
+
+  @Test
+  void aJumpOfBothClocksIsNotCertainUntilItIsConfirmed() {
+    time.heard(NOW.plus(error), NOW);
+
+    assertThat(time.now()).isEqualTo(NOW.plus(error));
+    assertThat(time.certain()).isEqualTo(NOW);
+  }
+
+  @Test
+  void noWaitingPeriodStartsByAClockThatHasJumpedBack() {
+    time.heard(Instant.EPOCH, NOW);
+
+    assertThat(time.latest()).isEqualTo(NOW);
+    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+  }
+}

@@ -1,5 +1,0 @@
-/** Facts about request signatures, by published vectors. Keeps out HTTP. */
-@NullMarked
-package io.sealift.signature;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs a Kafka broker in this process, and connects to a broker as its operator. */
-@NullMarked
-package io.sealift.site.broker;
-
-import org.jspecify.annotations.NullMarked;

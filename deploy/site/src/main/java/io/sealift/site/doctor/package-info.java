@@ -1,8 +1,0 @@
-/**
- * {@code sealift doctor}: finds what this machine does, checks it, and writes the report. It
- * changes nothing else.
- */
-@NullMarked
-package io.sealift.site.doctor;
-
-import org.jspecify.annotations.NullMarked;

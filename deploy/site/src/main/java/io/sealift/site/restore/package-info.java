@@ -1,5 +1,0 @@
-/** Restores the head office's machine from one backup. The coordinator makes the backups. */
-@NullMarked
-package io.sealift.site.restore;
-
-import org.jspecify.annotations.NullMarked;

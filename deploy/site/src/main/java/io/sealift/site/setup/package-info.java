@@ -1,8 +1,0 @@
-/**
- * Adds and removes sites: the region in the cluster, its topics, and its machine's certificates and
- * settings.
- */
-@NullMarked
-package io.sealift.site.setup;
-
-import org.jspecify.annotations.NullMarked;

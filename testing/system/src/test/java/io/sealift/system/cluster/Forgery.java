@@ -1,0 +1,127 @@
+package io.sealift.system.cluster;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.envelope.Salts;
+import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SealedField;
+import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.agent.envelope.SegmentOpener;
+import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.model.FailureException;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.security.cipher.BlockHash;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Ways to give a snapshot other bytes with its data key. Every GCM tag, every receipt and the
+ * manifest's HMAC are valid afterwards. Each way leaves another link to the digest as the only
+ * defence.
+ */
+enum Forgery {
+  /** All hashes describe the forged bytes, so their digest is another one. */
+  ALL_HASHES,
+  /** The manifest keeps the genuine hashes. The segments' tables describe the forged blocks. */
+  TABLES,
+  /** The manifest and the tables keep the genuine hashes. */
+  BLOCKS;
+
+  private static final byte[] MARK = "BACKDOOR".getBytes(StandardCharsets.US_ASCII);
+
+  /** A decrypted segment file. Its blocks must be random, so that none is compressed. */
+  record Opened(BlockHashes hashes, Map<Integer, byte[]> blocks) {
+    static Opened read(Path file, DataKey key, SealContext context, int segment)
+        throws IOException, FailureException {
+      byte[] bytes = Files.readAllBytes(file);
+      byte[] start = Arrays.copyOf(bytes, SegmentSealer.headLength(context.geometry(), segment));
+      try (SegmentOpener opener = new SegmentOpener(key, context, segment, start)) {
+        SegmentHead head = opener.head();
+        Map<Integer, byte[]> blocks = new TreeMap<>();
+        for (int block : head.hashes().blocks().numbers()) {
+          byte[] plain = new byte[head.storedLength(block)];
+          opener.open(
+              block, Arrays.copyOfRange(bytes, (int) head.offset(block), bytes.length), plain);
+          blocks.put(block, plain);
+        }
+        return new Opened(head.hashes(), blocks);
+      }
+    }
+  }
+
+  /** Changes every block of a snapshot, and returns what the journal would keep of the result. */
+  CommittedSnapshot rewrite(SnapshotFiles files, DataKey key) throws IOException, FailureException {
+    Manifest genuine = files.manifest();
+    List<SegmentReceipt> receipts = new ArrayList<>();
+    List<DiskHashes.Segment> forged = new ArrayList<>();
+    for (SegmentReceipt receipt : genuine.segments()) {
+      Path file =
+          files.directory().resolve("%08d-%s.seg".formatted(receipt.segment(), receipt.attempt()));
+      SegmentHead head = rewrite(file, key, genuine.context(), receipt);
+      receipts.add(head.receipt(receipt.attempt()));
+      forged.add(DiskHashes.Segment.of(head.hashes()));
+    }
+    SealedField hashes =
+        this == ALL_HASHES
+            ? SealedField.of(
+                new DiskHashes(genuine.geometry(), forged), key, genuine.snapshotId(), Salts.draw())
+            : genuine.hashes();
+    Manifest manifest =
+        new Manifest(
+            genuine.region(),
+            genuine.snapshotId(),
+            genuine.context(),
+            genuine.wrappedKey(),
+            receipts,
+            hashes,
+            genuine.catalog());
+    byte[] encoded = ManifestCodec.encode(manifest, key);
+    Files.write(files.directory().resolve("manifest.json"), encoded);
+    return manifest.committedAs(encoded);
+  }
+
+  private SegmentHead rewrite(Path file, DataKey key, SealContext context, SegmentReceipt receipt)
+      throws IOException, FailureException {
+    int segment = receipt.segment();
+    Opened genuine = Opened.read(file, key, context, segment);
+    Map<Integer, byte[]> blocks = genuine.blocks();
+    BlockHashes hashes = genuine.hashes();
+    ByteArrayOutputStream forged = new ByteArrayOutputStream();
+    for (byte[] plain : blocks.values()) {
+      System.arraycopy(MARK, 0, plain, 0, MARK.length);
+      forged.writeBytes(BlockHash.of(plain, plain.length));
+    }
+    BlockHashes table =
+        this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
+    try (SegmentSealer sealer = new SegmentSealer(key, context, table, Salts.draw());
+        OutputStream output = Files.newOutputStream(file)) {
+      ByteArrayOutputStream frames = new ByteArrayOutputStream();
+      blocks.forEach(
+          (block, plain) -> {
+            byte[] sealed = new byte[plain.length];
+            sealer.seal(block, plain, plain.length, sealed);
+            frames.writeBytes(sealed);
+          });
+      SegmentSealer.Ends ends = sealer.finish(receipt.attempt());
+      output.write(ends.head());
+      frames.writeTo(output);
+      output.write(ends.padding());
+      try (SegmentOpener opener = new SegmentOpener(key, context, segment, ends.head())) {
+        return opener.head();
+      }
+    }
+  }
+}

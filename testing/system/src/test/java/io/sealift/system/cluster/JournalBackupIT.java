@@ -1,0 +1,201 @@
+package io.sealift.system.cluster;
+
+import static io.sealift.system.cluster.InProcessCluster.NORTH;
+import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.JournalTopic;
+import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.system.kafka.TopicChanges;
+import io.sealift.system.process.SavedBackup;
+import io.sealift.system.process.Terminal;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The journal of separate roles is lost, and comes back from a backup while the agents keep
+ * running.
+ */
+class JournalBackupIT {
+  private static final TestDisk DISK = new TestDisk(37, 2, 2);
+  private static final String NEVER_DECIDED = "job/never-decided";
+
+  @TempDir private Path work;
+
+  private Terminal.Ended restore(SavedBackup backup, String... more) {
+    String config = "--config=" + work.resolve("coordinator.properties");
+    return Terminal.runHere(
+        Map.of(),
+        "",
+        backup.restore(Stream.concat(Stream.of(config), Stream.of(more)).toArray(String[]::new)));
+  }
+
+  private Terminal administrator(InProcessCluster cluster) {
+    return new Terminal(work, cluster.client().environment());
+  }
+
+  /** Does the work of a coordinator, because none would start in this state. */
+  private static void assertNoBackup(CoordinatorFiles files, KafkaSettings kafka, String reason) {
+    var source = new HeadOfficeBackup(files, new JournalTopic(kafka), Map::of);
+    assertThatThrownBy(
+            () -> source.withJournal(source.parts()).writeTo(OutputStream.nullOutputStream()))
+        .hasMessageContaining(reason);
+  }
+
+  /** Holders keep the last backup of each series. */
+  private String seriesOfANewBackup(InProcessCluster cluster) throws IOException {
+    JsonNode made = administrator(cluster).runHere("backup", "create", "--json").result();
+    return SealedBackup.read(Path.of(made.requiredAt("/machines/0/file").asText()))
+        .label()
+        .series();
+  }
+
+  /** Leaves an open transaction, like a process that dies. */
+  private static void interrupt(KafkaSettings kafka, String transactionalId, boolean abort) {
+    try (KafkaProducer<String, byte[]> producer =
+        new KafkaProducer<>(kafka.transactionalProducer(transactionalId))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      Future<RecordMetadata> unused =
+          producer.send(
+              new ProducerRecord<>(
+                  Topics.JOURNAL, 0, NEVER_DECIDED, "{}".getBytes(StandardCharsets.UTF_8)));
+      producer.flush();
+      if (abort) {
+        producer.abortTransaction();
+      }
+    }
+  }
+
+  @Test
+  void aLostJournalComesBackForEveryCoordinatorAndOnlyWithANewAccessKey() throws Exception {
+    Path disk = DISK.write(work.resolve("disk.raw"));
+    CoordinatorFiles files = new CoordinatorFiles(work.resolve("cluster").resolve("coordinator"));
+    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+      Files.write(
+          work.resolve("coordinator.properties"),
+          List.of(
+              "regions = north,south,west",
+              "kafka.replication-factor = 1",
+              "kafka.bootstrap-servers = " + cluster.kafkaServers(),
+              "coordinator.data-directory = " + files.directory()));
+      KafkaSettings kafka = KafkaSettings.of(cluster.kafkaServers());
+      String image = cluster.client().importImage(NORTH, "web", disk);
+      interrupt(kafka, "somebody", true);
+
+      SavedBackup backup = SavedBackup.withNewKey(administrator(cluster), work);
+      String series = SealedBackup.read(backup.file()).label().series();
+      assertThat(restore(backup).out()).contains("is intact and was kept");
+      aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(cluster, files, backup);
+      assertThat(restore(backup, "--replace-journal").err()).contains("stop all coordinators");
+
+      cluster.stopCoordinator();
+      secretsOfAFailedStartAreNotSavedButReplaced(files, kafka, backup);
+      new TopicChanges(kafka, InProcessCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      assertNoBackup(files, kafka, "the journal is empty or has lost records");
+      interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
+      String oldKey = Files.readString(files.administrator());
+      Terminal.Ended restored = restore(backup);
+      assertThat(restored.out())
+          .as(restored.err())
+          .contains("journal: restored", "confirm-restore");
+      String newKey = Files.readString(files.administrator());
+      assertThat(cluster.records(Topics.JOURNAL).records())
+          .noneMatch(record -> NEVER_DECIDED.equals(record.key()));
+
+      // As on another machine, which has seen many owners since the backup.
+      Files.writeString(files.journalMark(), DataFormat.CURRENT + ":1000");
+      Files.writeString(files.administrator(), oldKey);
+      cluster.startCoordinator();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> lastClaim(cluster).contains("coordinator-"));
+      assertThat(new SignedCaller(cluster.client()).rest("GET", "/v1/images", "").status())
+          .isEqualTo(401);
+      cluster.stopCoordinator();
+
+      Files.writeString(files.administrator(), newKey);
+      cluster.startCoordinator();
+      ClusterClient client = cluster.client();
+      String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
+      client.awaitSucceeded(job);
+      assertThat(client.exportImage(client.imageOf(job, SOUTH), SOUTH, work.resolve("copy.raw")))
+          .hasSameBinaryContentAs(disk);
+      administrator(cluster).here("backup", "create");
+      assertThat(seriesOfANewBackup(cluster)).isEqualTo(series);
+
+      cluster.stopCoordinator();
+      new TopicChanges(kafka, InProcessCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      Files.delete(files.journalMark());
+      cluster.startCoordinator();
+      assertThat(seriesOfANewBackup(cluster))
+          .as("of a cluster that started empty")
+          .isNotEqualTo(series);
+    }
+  }
+
+  private void aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(
+      InProcessCluster cluster, CoordinatorFiles files, SavedBackup older) throws IOException {
+    RecoveryFile before = RecoveryFile.read(files).orElseThrow();
+    JsonNode printed =
+        administrator(cluster).here("backup", "new-key", "--recovery-key", older.key().toString());
+    SavedBackup newer =
+        SavedBackup.create(
+            administrator(cluster),
+            printed.toString(),
+            Files.createDirectory(work.resolve("newer")));
+    before.write(files);
+
+    for (SavedBackup backup : List.of(newer, older)) {
+      assertThat(restore(backup).exitCode()).isZero();
+      assertThat(RecoveryFile.read(files).orElseThrow().keys().current().fingerprint())
+          .isEqualTo(printed.path("fingerprint").asText());
+    }
+  }
+
+  private void secretsOfAFailedStartAreNotSavedButReplaced(
+      CoordinatorFiles files, KafkaSettings kafka, SavedBackup backup) throws IOException {
+    String secrets = Files.readString(files.secrets());
+    String administrator = Files.readString(files.administrator());
+    Files.delete(files.secrets());
+    SecretSealer.open(files.secrets());
+    Files.writeString(files.administrator(), "another key");
+
+    assertNoBackup(files, kafka, "secrets.key cannot decrypt");
+    assertThat(restore(backup).exitCode()).isZero();
+
+    assertThat(files.secrets()).content().startsWith(secrets);
+    assertThat(files.administrator()).hasContent(administrator);
+  }
+
+  private static String lastClaim(InProcessCluster cluster) {
+    return cluster.records(Topics.JOURNAL).records().stream()
+        .filter(record -> EngineClaim.KEY.equals(record.key()))
+        .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+        .reduce("", (earlier, later) -> later);
+  }
+}

@@ -1,0 +1,102 @@
+package io.sealift.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.app.broker.EmbeddedKafka;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.engine.KafkaCommandSender;
+import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.TestSigner;
+import io.sealift.model.IdSource;
+import io.sealift.model.RandomIdSource;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicProvisioner;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.telemetry.Traces;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A request that was answered as not carried out is not carried out later. */
+class LateCommandIT {
+  private static final RegionId REGION = new RegionId("east");
+  private static final Command COMMAND =
+      new Command.CreateKey("east", Optional.empty(), Optional.empty(), Optional.empty());
+
+  @TempDir private Path directory;
+  private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
+  private final IdSource ids = new RandomIdSource();
+  private final Traces traces = new Traces();
+
+  @Test
+  void aCommandThatTheEngineFinishesAfterItsRefusalIsNotCarriedOut() throws Exception {
+    // The decision about the command needs an id, so the engine hangs in the middle of it.
+    CompletableFuture<Boolean> refused = new CompletableFuture<>();
+    // A takeover needs an id too, for its term.
+    AtomicBoolean hasTakenOver = new AtomicBoolean();
+    IdSource slowIds =
+        () -> {
+          if (hasTakenOver.getAndSet(true)) {
+            refused.join();
+          }
+          return ids.next();
+        };
+    Supplier<JobDecider> deciders =
+        () ->
+            new JobDecider(
+                TestPolicies.defaults(Set.of(REGION)), slowIds, TestSigner.SIGNER.verifier());
+    RequestAuthenticator authenticator = (state, headers, value, now) -> TestEngine.ACCOUNT;
+    try (EmbeddedKafka broker = new EmbeddedKafka(directory, 0)) {
+      KafkaSettings kafka = KafkaSettings.of(broker.bootstrapServers());
+      new TopicProvisioner(kafka.admin()).provision(List.of(REGION), (short) 1);
+      ClusterView view = new ClusterView();
+      try (TestEngine engine =
+              TestEngine.start(directory, kafka, "coordinator-1", deciders, health, authenticator);
+          KafkaCommandSender sender = new KafkaCommandSender(kafka, ids);
+          TopicReader reader =
+              TopicReader.fromBeginning(
+                  kafka,
+                  List.of(Topics.JOURNAL),
+                  health,
+                  new JournalFollower(view, sender::seen))) {
+        try {
+          Awaitility.await().atMost(Duration.ofSeconds(30)).until(engine::isOwner);
+          assertThat(sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND))
+              .failsWithin(Duration.ofSeconds(30));
+        } finally {
+          refused.complete(true);
+        }
+
+        String next =
+            sender.send(TestEngine.ACCOUNT, traces.begin(), COMMAND).get().subject().orElseThrow();
+
+        assertThat(
+                view.<List<String>>read(
+                    state ->
+                        state.all(Operation.class, Operation.KIND).stream()
+                            .map(Operation::key)
+                            .toList()))
+            .containsExactly(Operation.KIND + next);
+        assertThat(engine.isOwner()).isTrue();
+        assertThat(reader.failure()).isEmpty();
+      }
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.sealift.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.client.RestFailure;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Topics;
+import io.sealift.operations.doctor.RecentLog;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agents without a task leave the broker alone, and those without a broker the processor. */
+@Tag("gate")
+class RestingAgentsIT {
+  private static final MBeanServer BEANS = ManagementFactory.getPlatformMBeanServer();
+  private static final String COUNTER =
+      "kafka.network:type=RequestMetrics,name=RequestsPerSec,request=ShareFetch,*";
+  private static final int TAKERS = 3;
+  private static final int FETCHES = 6 * TAKERS;
+
+  @TempDir Path work;
+
+  @Test
+  void eachAsksForTasksAFewTimesASecondAndOtherAgentsHearItRarely() throws Exception {
+    try (InProcessCluster cluster = InProcessCluster.start(work)) {
+      assertThat(cluster.client().get("/v1/images").path("images")).isEmpty();
+      long before = fetches();
+      long start = System.nanoTime();
+      Awaitility.await("fetches")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> fetches() >= before + FETCHES);
+      double seconds = (System.nanoTime() - start) / 1e9;
+
+      assertThat((fetches() - before) / seconds / TAKERS).as("a second, by each").isLessThan(5);
+
+      // Otherwise, a thousand agents would send each other 500,000 messages a second.
+      RegionId region = new RegionId(InProcessCluster.NORTH);
+      Awaitility.await("registrations")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> records(cluster, Topics.agents(region)) >= 5);
+
+      assertThat(cluster.records(Topics.DIRECTIVES).keysWritten("address/" + region)).hasSize(1);
+    }
+  }
+
+  @Test
+  void anAgentWithoutWorkRestsAndACopyWakesIt() throws Exception {
+    long before = takers();
+    Path disk = new TestDisk(5, 1, 2).write(work.resolve("disk.raw"));
+    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+      cluster.stopAgent(InProcessCluster.SOUTH, 1);
+      cluster.restAfter = Duration.ofSeconds(20);
+      cluster.startAgent(InProcessCluster.SOUTH, 1);
+      ClusterClient client = cluster.client();
+      String image = client.importImage(InProcessCluster.NORTH, "web", disk);
+
+      awaitSouth(cluster, true);
+      awaitTakers(before + TAKERS - 1);
+
+      RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
+      String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
+      client.post(logs);
+      assertThat(
+              Awaitility.await("the log of a resting agent")
+                  .atMost(ClusterClient.TIMEOUT)
+                  .until(
+                      () -> client.get(logs).at("/agents/0"),
+                      agent -> agent.path("answered").asBoolean())
+                  .toString())
+          .contains("at rest with", "packet-size")
+          .doesNotContain("PLANTED", "FAILED");
+
+      String job =
+          client.submit(ClusterClient.copy(image, InProcessCluster.NORTH, InProcessCluster.SOUTH));
+      awaitSouth(cluster, false);
+
+      client.awaitSucceeded(job);
+      String copy = client.imageOf(job, InProcessCluster.SOUTH);
+      assertThat(client.exportImage(copy, InProcessCluster.SOUTH, work.resolve("copy.raw")))
+          .hasSameBinaryContentAs(disk);
+    }
+  }
+
+  /** Waits until the last registration of the south says this. */
+  private static void awaitSouth(InProcessCluster cluster, boolean isResting) {
+    String topic = Topics.agents(new RegionId(InProcessCluster.SOUTH));
+    Awaitility.await(isResting ? "a rest" : "a wake-up")
+        .atMost(ClusterClient.TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> cluster.records(topic).json(message -> message.has("controlEndpoint")),
+            all ->
+                !all.isEmpty() && all.get(all.size() - 1).path("resting").asBoolean() == isResting);
+  }
+
+  private static int records(InProcessCluster cluster, String topic) {
+    return cluster.records(topic).keysWritten("").size();
+  }
+
+  /**
+   * The thread of a share consumer that reaches no broker keeps a processor busy until the consumer
+   * is closed.
+   */
+  @Test
+  void noneKeepsAskingABrokerThatIsAway() throws Exception {
+    long before = takers();
+    ClearKafka kafka = new ClearKafka(work.resolve("kafka"));
+    try (InProcessCluster cluster = InProcessCluster.startOn(kafka, work)) {
+      awaitTakers(before + TAKERS);
+      // A group that Kafka has not made ready when it stops is ready half a minute later. And who
+      // asks as soon as a new cluster serves is known to it.
+      assertThat(cluster.client().createKey(InProcessCluster.NORTH)).isNotEmpty();
+
+      kafka.stop();
+
+      awaitTakers(before);
+      kafka.startAgain();
+      awaitTakers(before + TAKERS);
+      awaitKey(cluster);
+    }
+  }
+
+  /** Has an agent do a task. */
+  private static void awaitKey(InProcessCluster cluster) {
+    Awaitility.await("a key")
+        .atMost(ClusterClient.TIMEOUT)
+        .ignoreException(RestFailure.class)
+        .until(() -> !cluster.client().createKey(InProcessCluster.NORTH).isEmpty());
+  }
+
+  private static void awaitTakers(long count) {
+    Awaitility.await(count + " takers")
+        .atMost(Duration.ofMinutes(1))
+        .until(RestingAgentsIT::takers, now -> now == count);
+  }
+
+  private static long takers() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("consumer_background_thread"))
+        .count();
+  }
+
+  private static long fetches() throws JMException {
+    long count = 0;
+    for (ObjectName name : BEANS.queryNames(new ObjectName(COUNTER), null)) {
+      count += (Long) BEANS.getAttribute(name, "Count");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,122 @@
+package io.sealift.system.cluster;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.TestPolicies;
+import io.sealift.coordinator.engine.EffectMessages;
+import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.engine.RequestAuthenticator;
+import io.sealift.coordinator.engine.UserEvents;
+import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.TestSigner;
+import io.sealift.model.AccountId;
+import io.sealift.model.IdSource;
+import io.sealift.model.RandomIdSource;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.KafkaHealth;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicReader;
+import io.sealift.net.kafka.Topics;
+import io.sealift.operations.audit.AuditTrail;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.security.ticket.TicketSigner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** A coordinator's engine, with the reader of the journal that it follows. */
+record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable {
+  static final AccountId ACCOUNT = new AccountId("admin");
+  private static final Account.StoredAccessKey ACCESS_KEY =
+      new Account.StoredAccessKey("ak-admin", "sealed", true);
+  private static final EffectMessages.Administrator ADMINISTRATOR =
+      new EffectMessages.Administrator() {
+        @Override
+        public AccountId accountId() {
+          return ACCOUNT;
+        }
+
+        @Override
+        public Account account(Optional<Account> existing) {
+          return existing.orElseGet(
+              () ->
+                  new Account(
+                      ACCOUNT, AccountRole.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
+        }
+      };
+
+  /** Starts an engine that keeps its files in the directory. */
+  static TestEngine start(
+      Path directory,
+      KafkaSettings kafka,
+      String id,
+      Set<RegionId> regions,
+      KafkaHealth health,
+      RequestAuthenticator authenticator)
+      throws IOException {
+    Supplier<JobDecider> deciders =
+        () ->
+            new JobDecider(
+                TestPolicies.defaults(regions), new RandomIdSource(), TestSigner.SIGNER.verifier());
+    return start(directory, kafka, id, deciders, health, authenticator);
+  }
+
+  static TestEngine start(
+      Path directory,
+      KafkaSettings kafka,
+      String id,
+      Supplier<JobDecider> deciders,
+      KafkaHealth health,
+      RequestAuthenticator authenticator)
+      throws IOException {
+    IdSource ids = new RandomIdSource();
+    JournalFollower journal = new JournalFollower(new ClusterView(), entity -> {});
+    AuditTrail trail =
+        new AuditTrail(
+            new AuditTrail.Destinations(line -> {}),
+            id,
+            new SimpleMeterRegistry(),
+            ids,
+            Clock.systemUTC());
+    return new TestEngine(
+        TopicReader.fromBeginning(kafka, List.of(Topics.JOURNAL), health, journal),
+        JobEngine.start(
+            kafka,
+            new JobEngine.Member(id, Duration.ofSeconds(6)),
+            deciders,
+            authenticator,
+            new EffectMessages(
+                new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
+                new TicketSigner("tk" + ids.next()),
+                TestSigner.SIGNER,
+                ADMINISTRATOR),
+            new JobEngine.EngineEnvironment(
+                Clock.systemUTC(),
+                new SimpleMeterRegistry(),
+                journal,
+                JournalMark.open(directory.resolve(id)),
+                health,
+                new CoordinatorAudit(trail, key -> Optional.empty()))));
+  }
+
+  boolean isOwner() {
+    return engine.isOwner();
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+    reader.close();
+  }
+}

@@ -1,0 +1,125 @@
+package io.sealift.system.compatibility;
+
+import static io.sealift.system.compatibility.KeptCluster.ADMINISTRATOR;
+import static io.sealift.system.compatibility.KeptCluster.HOST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.tls.Expiry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** This build takes over a cluster of a release, with the commands that the guides name. */
+@Tag("gate")
+class KeptClusterIT {
+  private static final String SIGNED = " --trust ./publisher.pub";
+
+  static List<Recording> releases() throws IOException {
+    return Recording.all();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aClusterWithExpiredCertificatesGoesOnWorking(Recording release, @TempDir Path work)
+      throws IOException {
+    try (KeptCluster cluster = KeptCluster.unpack(release, work)) {
+      for (String holder : List.of("north/tls/broker-1", "south/tls/agent")) {
+        assertThat(Expiry.of(new RoleCertificate(cluster.file(holder)).read()))
+            .isBefore(Instant.now());
+      }
+      // Without the head office, only the stored view and the saved login can make this work.
+      cluster.launchBranch();
+      assertBranchServes(cluster);
+      cluster.stop();
+
+      cluster.run(ADMINISTRATOR, "server init --host 127.0.0.1 --dir ./north");
+      cluster.startHeadOffice();
+      assertHeadOfficeServes(cluster);
+      assertNextVersionReachesTheBranch(cluster, 3);
+      assertThat(
+              cluster
+                  .run(ADMINISTRATOR, "image verify web:1 --region south")
+                  .required("verified")
+                  .asBoolean())
+          .isTrue();
+      cluster.await(ADMINISTRATOR, "backup create");
+      cluster.run(ADMINISTRATOR, "backup check --recovery-key ./recovery.key");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aBackupBringsTheHeadOfficeBack(Recording release, @TempDir Path work) throws IOException {
+    try (KeptCluster cluster = KeptCluster.unpack(release, work)) {
+      Path dead = Files.move(cluster.file("north"), cluster.file("dead"));
+      Files.createDirectories(cluster.file("north/tls"));
+      // The settings in the backup have the recording's directory and ports, so ours must survive.
+      // The authority shows that they belong to the same machine.
+      for (String name :
+          List.of(
+              "store",
+              "tls/ca",
+              "kafka.properties",
+              "coordinator.properties",
+              "region-agent.properties")) {
+        Files.move(dead.resolve(name), cluster.file("north/" + name));
+      }
+
+      cluster.run(
+          ADMINISTRATOR, "restore ./north.backup --recovery-key ./recovery.key --dir ./north");
+      cluster.startHeadOffice();
+      String url = cluster.run(ADMINISTRATOR, "context list").findValue("endpoint").asText();
+      String key = Files.readString(cluster.file("north/coordinator/administrator.env"));
+      cluster
+          .attempt(ADMINISTRATOR, "login " + url + " --ca ./north/tls/coordinator/ca.pem", key)
+          .succeeded();
+      cluster.await(ADMINISTRATOR, "confirm-restore --yes");
+
+      assertHeadOfficeServes(cluster);
+      // A restore leaves out 1,000 numbers, because a site may have versions that the backup lacks.
+      assertNextVersionReachesTheBranch(cluster, 1003);
+    }
+  }
+
+  private static void assertHeadOfficeServes(KeptCluster cluster) throws IOException {
+    for (int version = 1; version <= 2; version++) {
+      cluster.assertExports(ADMINISTRATOR, version, "--region north" + SIGNED);
+      String digest = Files.readString(cluster.file("web-%d.digest".formatted(version)));
+      for (String line :
+          List.of("image digest ./web-" + version + ".raw", "image show -r north web:" + version)) {
+        assertThat(cluster.run(ADMINISTRATOR, line).required("digest").asText()).isEqualTo(digest);
+      }
+    }
+  }
+
+  private static void assertBranchServes(KeptCluster cluster) {
+    cluster.assertExports(HOST, 1, "--region south" + SIGNED);
+    cluster.assertExports(HOST, 2, "--region south" + SIGNED);
+    assertThat(cluster.file("vm.passphrase"))
+        .hasContent(cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
+  }
+
+  private static void assertNextVersionReachesTheBranch(KeptCluster cluster, int version)
+      throws IOException {
+    cluster.joinBranch("");
+    cluster.launchBranch();
+    cluster.writeDisk(version);
+    cluster.await(
+        ADMINISTRATOR, "image import ./web-%d.raw --name web --region north".formatted(version));
+    cluster.assertExports(HOST, version, "--region south");
+    assertThat(
+            cluster
+                .run(ADMINISTRATOR, "image show web:%d --region south".formatted(version))
+                .required("keyName")
+                .asText())
+        .isEqualTo("prod");
+    assertBranchServes(cluster);
+  }
+}

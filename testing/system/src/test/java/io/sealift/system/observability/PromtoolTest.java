@@ -1,0 +1,69 @@
+package io.sealift.system.observability;
+
+import static io.sealift.testing.Prerequisites.requireSoftware;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.sealift.testing.InstalledProgram;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What Prometheus itself says of its configuration and rules. */
+@Tag("gate")
+class PromtoolTest {
+  private static final long TIMEOUT_SECONDS = 60;
+
+  @Test
+  void prometheusTakesTheConfigurationAndTheRules() throws Exception {
+    String said = promtool("check", "config", "prometheus.yml");
+
+    assertThat(said).contains("is valid prometheus config file").doesNotContain("FAILED");
+  }
+
+  /** The containers' configuration is the one with which a test scrapes a real cluster. */
+  @Test
+  void thePackageScrapesWithTlsAsTheContainersDo() throws IOException {
+    assertThat(tlsOfJobs(ObservabilityFiles.PROMETHEUS))
+        .hasSize(2)
+        .isEqualTo(tlsOfJobs(Path.of("../../deploy/compose")));
+  }
+
+  private static List<String> tlsOfJobs(Path directory) throws IOException {
+    return new YAMLMapper()
+        .readTree(directory.resolve("prometheus.yml").toFile())
+        .path("scrape_configs")
+        .valueStream()
+        .map(job -> job.path("scheme") + " " + job.at("/tls_config/server_name"))
+        .toList();
+  }
+
+  @Test
+  void everyAlertSoundsWhenItMustAndOnlyThen() throws Exception {
+    assertThat(promtool("test", "rules", "tests/alerts.test.yml")).contains("SUCCESS");
+  }
+
+  /** Runs promtool where it is installed; elsewhere the test is reported as skipped. */
+  private static String promtool(String... arguments) throws IOException, InterruptedException {
+    Optional<Path> program = InstalledProgram.find("promtool");
+    requireSoftware(program.isPresent(), "promtool is not installed");
+    List<String> command = new ArrayList<>();
+    command.add(program.get().toString());
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command)
+            .directory(ObservabilityFiles.PROMETHEUS.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).as("promtool ends").isTrue();
+    assertThat(process.exitValue()).as(said).isZero();
+    return said;
+  }
+}

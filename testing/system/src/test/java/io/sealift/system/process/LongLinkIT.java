@@ -1,0 +1,133 @@
+package io.sealift.system.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.installation.Debian;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A copy to a region that is far away, where one TCP connection is slow. */
+@Tag("measurement")
+class LongLinkIT {
+  /** Two thirds of the disk hold data. */
+  private static final int MEBIBYTES = Integer.getInteger("sealift.mebibytes", 384);
+
+  /** A round trip takes 150 ms, and one packet in a thousand is lost in each direction. */
+  private static final String WIRE =
+      System.getProperty("sealift.wire", "-d 75 -l 0.1 -b 18750000 -c 20000000");
+
+  /** The oldest algorithm is on every system, so the result does not depend on the settings. */
+  private static final String CONGESTION = System.getProperty("sealift.congestion", "reno");
+
+  /** Replaces the comparison with one connection, which is fast if few packets are lost. */
+  private static final long LEAST_BYTES_PER_SECOND = Long.getLong("sealift.least", 0);
+
+  @TempDir Path work;
+  private final Deque<SealiftProcess> processes = new ArrayDeque<>();
+
+  @Test
+  void aCopyIsFiveTimesAsFastAsOneConnection() {
+    Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 5);
+    try (LongLink link = new LongLink(work, WIRE, CONGESTION)) {
+      Terminal terminal = startRoles(link);
+      String source =
+          terminal
+              .here("image", "import", "--region", "a", "--name", "far", disk.toString())
+              .path("imageId")
+              .asText();
+
+      long begin = System.nanoTime();
+      terminal.here("image", "copy", source, "--region", "a", "--to", "b", "--wait");
+      double seconds = (double) (System.nanoTime() - begin) / TimeUnit.SECONDS.toNanos(1);
+      double copied = MEBIBYTES * 2 / 3.0 * (1 << 20) / seconds;
+      double one = oneConnection(link);
+
+      System.out.printf(
+          "copy: %.1f MB/s, one connection: %.1f MB/s%n", copied / 1_000_000, one / 1_000_000);
+      assertThat(copied)
+          .isGreaterThan(LEAST_BYTES_PER_SECOND > 0 ? LEAST_BYTES_PER_SECOND : 5 * one);
+    } finally {
+      processes.forEach(SealiftProcess::close);
+    }
+  }
+
+  /** The relay of {@code sealift bench} hides the delay from TCP. This link has a real one. */
+  @Test
+  void aRebuiltDebianDiskSendsATenthAtMost() {
+    Path disks = Debian.versions();
+    try (LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
+      Terminal terminal = startRoles(link);
+      terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/older.raw");
+      terminal.here("image", "copy", "far", "--to", "b", "--wait");
+      terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/rebuilt.raw");
+
+      // Only the first round makes the patch. The later ones cost what a further site costs.
+      for (int round = 1; round <= 3; round++) {
+        long begin = System.nanoTime();
+        String job =
+            terminal.here("image", "copy", "far", "--to", "b", "--wait").path("jobId").asText();
+        System.out.printf("rebuilt disk: %.1f s%n", (System.nanoTime() - begin) / 1e9);
+        JsonNode copy = terminal.here("job", "show", job).at("/targets/0");
+        assertThat(copy.path("bytesTransferred").asLong())
+            .isLessThan(copy.path("bytesTotal").asLong() / 10);
+        terminal.here("image", "delete", "far:2", "--region", "b");
+      }
+    } finally {
+      processes.forEach(SealiftProcess::close);
+    }
+  }
+
+  private Terminal startRoles(LongLink link) {
+    ClusterLayout layout = ClusterLayout.separateRoles(work, work, List.of("a-1", "b-1"));
+    String kafka = started(layout, "kafka", Map.of()).awaitLine("ready ");
+    link.share(Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
+    started(layout, "coordinator-1", Map.of()).awaitLine("ready ");
+    SealiftProcess near =
+        started(
+            layout,
+            "a-1",
+            Map.of(
+                "SEALIFT_AGENT_BIND_HOST",
+                LongLink.HERE,
+                "SEALIFT_AGENT_MANAGEMENT_BIND_HOST",
+                "localhost"));
+    SealiftProcess far =
+        link.startThere(
+            "env SEALIFT_AGENT_SLOTS=0 %s -Xmx384m -XX:+UseSerialGC -cp '%s/*' io.sealift.app.Sealift region-agent --config %s"
+                .formatted(
+                    Path.of(System.getProperty("java.home"), "bin", "java"),
+                    SealiftProcess.library(),
+                    work.resolve("b-1.properties")));
+    near.awaitLine("ready ");
+    far.awaitLine("ready ");
+    return new Terminal(work, layout.client());
+  }
+
+  private SealiftProcess started(ClusterLayout layout, String name, Map<String, String> settings) {
+    SealiftProcess process =
+        Objects.requireNonNull(layout.starts().get(name), name).apply(settings);
+    processes.push(process);
+    return process;
+  }
+
+  /** Bytes per second of one connection that has nothing else to do. */
+  private static double oneConnection(LongLink link) {
+    int seconds = 20;
+    link.start("socat -b262144 -u OPEN:/dev/zero TCP-LISTEN:5001,bind=" + LongLink.HERE);
+    SealiftProcess reader =
+        link.startThere(
+            "bash -c 'timeout %d socat -u TCP:%s:5001,retry=20,interval=0.1 - | wc -c'"
+                .formatted(seconds, LongLink.HERE));
+    assertThat(reader.awaitExit()).as(reader.err()).isZero();
+    return Double.parseDouble(reader.out().strip()) / seconds;
+  }
+}
