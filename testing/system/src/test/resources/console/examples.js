@@ -120,9 +120,9 @@
   const restore = {
     restoredAt: new Date().toISOString(),
     confirmed: false,
-    suspendedRegions: [],
+    suspendedRegions: ['eu-dublin'],
     recovered: [{ kind: 'version', name: 'platform/web-frontend:13', provedBy: 'eu-dublin' }],
-    doubtful: ['ak-7dq2m4x9c1t5v8e3n6fh', 'platform/web-frontend'],
+    doubtful: ['region:eu-dublin', 'ak-7dq2m4x9c1t5v8e3n6fh', 'platform/web-frontend'],
     regions: [{ region: 'ap-osaka', compared: false, operation: { state: 'RUNNING' } }, { region: 'eu-dublin', compared: true }, { region: 'eu-zurich', compared: false }],
     accessKeys: [{ accessKeyId: 'ak-7dq2m4x9c1t5v8e3n6fh', accountId: 'ci', role: 'OPERATOR' }, { accessKeyId: 'ak-3k9s5w1b7r2y6g4j8p0z', accountId: 'platform', role: 'ADMINISTRATOR' }],
     shares: [{ share: 'm-1:contractor', name: 'web-frontend', region: 'eu-dublin', owner: 'platform', sharedWith: 'contractor' }],

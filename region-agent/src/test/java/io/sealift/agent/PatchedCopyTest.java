@@ -258,24 +258,19 @@ class PatchedCopyTest extends WithTwoVersions {
   @Timeout(60)
   void aMakerThatHangsIsGivenUp() throws Exception {
     start(SMALL, TwoVersions::touched);
-    TestRegion north = cluster.north;
-    HangingKeys keys = new HangingKeys(north.kms, new CountDownLatch(1), new Semaphore(0));
-    SegmentStore store = north.services.store();
-    var older = Optional.of(new TransferTicket.Older(OLD, Optional.of(KEPT)));
-    var ticket =
-        new TransferTicket.Pull(
-            cluster.job, north.region, cluster.south.region, NEW, 0, 3, older, Instant.MAX);
+    CountDownLatch hangs = new CountDownLatch(1);
+    Semaphore returns = new Semaphore(0);
+    TransferTicket.Pull ticket = ticket();
     Duration limit = Duration.ofSeconds(2);
 
     try (Patches patches =
-        new Patches(
-            new CommittedSnapshots(north.region, store, keys, (snapshot, segment) -> {}),
-            store.spare(),
-            new UnitPool(64 << 20),
-            16 << 20,
-            new SimpleMeterRegistry())) {
+        patchesWith(
+            () -> {
+              hangs.countDown();
+              returns.acquireUninterruptibly();
+            })) {
       CompletableFuture<Path> waiting = patches.get(ticket, PatchKind.SHARED, 0);
-      keys.hangs().await();
+      hangs.await();
       patches.watch(limit);
       assertThat(waiting).isNotDone();
       patches.watch(limit);
@@ -290,13 +285,47 @@ class PatchedCopyTest extends WithTwoVersions {
                 e -> assertThat(e.code()).isEqualTo(FailureCode.UNSUPPORTED));
       }
     } finally {
-      keys.returns().release(Integer.MAX_VALUE);
+      returns.release(Integer.MAX_VALUE);
     }
   }
 
-  /** Answers all threads but those that make a patch. */
-  private record HangingKeys(Kms kms, CountDownLatch hangs, Semaphore returns)
-      implements KeyWrapper {
+  @Test
+  void anErrorInAMakerReachesTheWaitingSite() throws Exception {
+    start(SMALL, TwoVersions::touched);
+
+    try (Patches patches =
+        patchesWith(
+            () -> {
+              throw new OutOfMemoryError("provoked");
+            })) {
+      assertThatThrownBy(() -> patches.get(ticket(), PatchKind.SHARED, 0).get(1, TimeUnit.MINUTES))
+          .hasRootCauseMessage("provoked")
+          .cause()
+          .isInstanceOfSatisfying(
+              FailureException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.INTERNAL));
+    }
+  }
+
+  private TransferTicket.Pull ticket() {
+    var older = Optional.of(new TransferTicket.Older(OLD, Optional.of(KEPT)));
+    return new TransferTicket.Pull(
+        cluster.job, cluster.north.region, cluster.south.region, NEW, 0, 3, older, Instant.MAX);
+  }
+
+  private Patches patchesWith(Runnable fault) {
+    TestRegion north = cluster.north;
+    SegmentStore store = north.services.store();
+    return new Patches(
+        new CommittedSnapshots(
+            north.region, store, new FaultyKeys(north.kms, fault), (snapshot, segment) -> {}),
+        store.spare(),
+        new UnitPool(64 << 20),
+        16 << 20,
+        new SimpleMeterRegistry());
+  }
+
+  /** Injects a fault into each thread that makes a patch, when it unwraps a key. */
+  private record FaultyKeys(Kms kms, Runnable fault) implements KeyWrapper {
     @Override
     public KeyWrapper on(KeyWork work) {
       return this;
@@ -311,8 +340,7 @@ class PatchedCopyTest extends WithTwoVersions {
     @Override
     public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
       if (Thread.currentThread().getName().startsWith("patch-")) {
-        hangs.countDown();
-        returns.acquireUninterruptibly();
+        fault.run();
       }
       return kms.unwrap(wrapped, context);
     }

@@ -41,7 +41,7 @@ final class NamedBytes {
     if (plainBytes > fileBytes
         || (compressedParts > MANY_PARTS
             && compressedPlaces.cardinality() < compressedParts / TIMES)) {
-      throw new ImageRefusedException(" its tables use the same bytes again and again");
+      throw new ImageRefusedException("its tables use the same bytes again and again");
     }
   }
 }

@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Decides whether another user can change what a path means. Every path passes while this thread is
  * not root, because the kernel then limits the harm. A path need not exist yet. Thread-safe.
  */
 public final class RootPaths {
+  private static final Pattern DESCRIPTOR = Pattern.compile("/proc/\\d+/fd/\\d+");
+
   private static final int STICKY = 01000;
   private static final int GROUP_WRITE = 020;
   private static final int OTHERS_WRITE = 02;
@@ -171,7 +175,7 @@ public final class RootPaths {
 
     /** Such a link leads to a file that is open already, whatever its text says. */
     boolean isDescriptor() {
-      return path.toString().matches("/proc/\\d+/fd/\\d+");
+      return DESCRIPTOR.matcher(path.toString()).matches();
     }
 
     Optional<String> foreignOwner(Entry parent, Demand demand, int system) throws IOException {
@@ -179,7 +183,7 @@ public final class RootPaths {
       boolean matters =
           isDirectory || isLink || demand != Demand.LOCATION || (parent.mode & STICKY) != 0;
       // In a container, the kernel's own entries may belong to an unknown user.
-      boolean isOfKernel = path.toString().matches("/proc(/self)?");
+      boolean isOfKernel = Set.of("/proc", "/proc/self").contains(path.toString());
       if (!matters
           || isOfKernel
           || uid == 0

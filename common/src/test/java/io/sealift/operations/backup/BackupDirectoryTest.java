@@ -1,5 +1,6 @@
 package io.sealift.operations.backup;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -114,5 +115,27 @@ class BackupDirectoryTest {
         .hasMessageContaining("No space");
 
     assertThat(directory.files()).containsExactly(all.get(0).file(), all.get(1).file());
+  }
+
+  @Test
+  void pruningMakesSpaceOnAFullFileSystem() throws Exception {
+    assumeMachine(succeeds("mount -t tmpfs -o size=256k none"), "needs the right to mount");
+    try {
+      add("a", 0, 1, 2);
+      assertThatThrownBy(() -> Files.write(home.resolve("filler"), new byte[256 << 10]))
+          .hasMessageContaining("No space");
+      assertThatThrownBy(() -> add("a", 3)).hasMessageContaining("No space");
+
+      directory.pruneAround(NOW.plus(Duration.ofDays(99)), List.of(), () -> add("a", 99 * 24));
+
+      assertThat(hoursKeptOnDay(99)).containsExactly(99 * 24L, 2L);
+    } finally {
+      assertThat(succeeds("umount")).isTrue();
+    }
+  }
+
+  private boolean succeeds(String command) throws IOException, InterruptedException {
+    return new ProcessBuilder("sh", "-c", command + " \"$0\"", home.toString()).start().waitFor()
+        == 0;
   }
 }

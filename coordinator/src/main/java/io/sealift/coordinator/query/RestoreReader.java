@@ -77,7 +77,11 @@ public record RestoreReader(ClusterState state) {
             .filter(found -> waitingSince.isPresent())
             .map(found -> dropped(found))
             .orElse(List.of()),
-        Optional.of(Revocations.recovered(state).map(RestoreReader::recovered).toList()),
+        Optional.of(
+            Revocations.all(state).stream()
+                .flatMap(list -> list.recovered(state))
+                .map(RestoreReader::recovered)
+                .toList()),
         Optional.of(
             restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())));
   }
@@ -122,7 +126,7 @@ public record RestoreReader(ClusterState state) {
                 .map(Image::region)
                 .distinct()
                 .toList();
-    return restore.hasHeard(holders) && !Revocations.of(state, name).mayHaveDropped();
+    return restore.hasQuorum(holders) && !Revocations.of(state, name).mayHaveDropped();
   }
 
   private static SuspendedShare share(ClusterState state, Suspended.OfShare held) {

@@ -37,6 +37,9 @@ public record Restore(
   /** Tells users why work waits in a region that a restore {@link #holds}. */
   public static final String WAITS = "the region has not reported its images since the restore";
 
+  /** One region may have lost its view together with the head office, and one may lie. */
+  private static final int QUORUM = 3;
+
   public Restore {
     compared = List.copyOf(compared);
   }
@@ -96,9 +99,15 @@ public record Restore(
                 .toList()));
   }
 
-  /** Whether all these regions have reported, and had kept the revocations. */
-  public boolean hasHeard(Collection<RegionId> regions) {
-    return compared.containsAll(regions) && witnesses.orElse(List.of()).containsAll(regions);
+  /**
+   * Whether the silence of these regions about a revocation counts as evidence. A site can prove a
+   * revocation, but not its absence, because it may show an older list. So all regions must have
+   * shown their lists, and there must be at least {@link #QUORUM} of them.
+   */
+  public boolean hasQuorum(Collection<RegionId> regions) {
+    return regions.size() >= QUORUM
+        && compared.containsAll(regions)
+        && witnesses.orElse(List.of()).containsAll(regions);
   }
 
   /** Says how the head office has noticed a loss, while that waits for its confirmation. */

@@ -70,11 +70,15 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     return state.find(Revocations.class, none.key()).orElse(none);
   }
 
+  /** Returns the list of the access keys and the lists of all names. */
+  public static List<Revocations> all(ClusterState state) {
+    return List.copyOf(state.all(Revocations.class, KIND));
+  }
+
   /** Returns the entries that sites have brought back since the last restore. */
-  public static Stream<Entry> recovered(ClusterState state) {
+  public Stream<Entry> recovered(ClusterState state) {
     long journal = JournalRevision.journal(state);
-    return state.all(Revocations.class, KIND).stream()
-        .flatMap(list -> list.entries.stream())
+    return entries.stream()
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
   }
 

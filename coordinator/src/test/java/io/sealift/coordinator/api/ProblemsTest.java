@@ -338,7 +338,7 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void aClosedLinkIsAProblemOnlyWhileACopyWaitsForIt() throws Exception {
-    probeWestFromEast(Optional.of("no answer"));
+    probeWest(EAST, Optional.of("no answer"));
     assertThat(listed(ADMIN_KEY)).isEmpty();
 
     api.cluster.put(
@@ -356,15 +356,19 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(closed.path("detail").asText()).contains("east cannot reach west at 127.0.0.1:7002");
     assertThat(remedy(ProblemCode.LINK_CLOSED))
         .isEqualTo("image import FILE --name NAME:VERSION --region east");
+    RegionId hub = new RegionId("hub");
+    api.agents.heard(TestAgents.agent("a-hub", hub, 1, 1, NOW), NOW);
+    probeWest(hub, empty());
+    assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
 
-    probeWestFromEast(empty());
+    probeWest(EAST, empty());
     assertThat(listed(ADMIN_KEY)).isEmpty();
-    probeWestFromEast(Optional.of("no answer"));
+    probeWest(EAST, Optional.of("no answer"));
     api.cluster.target("j-web", ALICE, JobKind.COPY, new TargetState.Paused(NOW));
     assertThat(listed(ADMIN_KEY)).isEmpty();
   }
 
-  private void probeWestFromEast(Optional<String> problem) {
+  private void probeWest(RegionId from, Optional<String> problem) {
     TestAgents.ControlPort port = TestAgents.ControlPort.UNUSED;
     LinkProbe probe =
         new LinkProbe(
@@ -376,7 +380,7 @@ final class ProblemsTest extends ProblemsFixture {
             empty());
     api.agents
         .links()
-        .heard(new AgentMessage.LinksProbed(new AgentId("a-east"), EAST, List.of(probe)));
+        .heard(new AgentMessage.LinksProbed(new AgentId("a-" + from), from, List.of(probe)));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision;
 import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
+import static io.sealift.coordinator.decision.FakeRegions.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.AccountCommand;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A restore goes back to before a revocation, and the sites show what they have kept. */
+/** A restore goes back to before a revocation, and the sites show their signed lists. */
 class RevocationProofsTest {
   private static final String KEY = "ak-stolen";
   private final TestName web = new TestName();
@@ -122,7 +123,24 @@ class RevocationProofsTest {
         .map(RestoreJson.RecoveredRevocation::name)
         .hasSize(3)
         .contains(KEY, "acme/web:2");
-    assertThat(shown.doubtful().orElseThrow()).isEmpty();
+  }
+
+  /** The view in the north is as old as the backup, and the south shows an outdated one. */
+  @Test
+  void oneLyingSiteRemovesNoDoubt() {
+    state.regions().forEach(this::sendView);
+    web.run(VersionAction.ROLLBACK, "web:2");
+
+    assertThat(restore().doubtful().orElseThrow()).contains("acme/web");
+  }
+
+  @Test
+  void threeSitesThatKnowNoRevocationRemoveTheDoubt() {
+    web.set(TestRule.to(SOUTH, WEST));
+    web.stores.backUp();
+    state.regions().forEach(this::sendView);
+
+    assertThat(restore().doubtful().orElseThrow()).isEmpty();
   }
 
   @Test
@@ -207,8 +225,9 @@ class RevocationProofsTest {
     assertRevoked(true);
   }
 
-  @Test
-  void noProofOverrulesTheAdministrator() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noProofOverrulesTheAdministrator(boolean byException) {
     revoke();
     sendView(NORTH);
     allowAgain();
@@ -216,8 +235,12 @@ class RevocationProofsTest {
     web.down.add(SOUTH);
 
     restore();
-    confirm(KEY);
-    web.run(VersionAction.WITHDRAW, "web:2");
+    if (byException) {
+      confirm(KEY, "acme/web:2");
+    } else {
+      confirm(KEY);
+      web.run(VersionAction.WITHDRAW, "web:2");
+    }
     web.recover(SOUTH);
 
     assertRevoked(true);

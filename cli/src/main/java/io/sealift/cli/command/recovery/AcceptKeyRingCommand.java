@@ -36,7 +36,7 @@ public final class AcceptKeyRingCommand extends ClientCommand {
         client.call(
             RecoveryApi.ACCEPT_KEY_RING.of(PathSteps.require("REGION", region)),
             new AcceptKeyRing(!yes));
-    AcceptStoreCommand.print(new Operations(this, client).ended(begun), printout);
+    AcceptStoreCommand.print(new Operations(this, client).await(begun), printout);
     if (!yes) {
       throw CommandFailure.refused("nothing was given up: if no backup has these keys, add --yes");
     }

@@ -30,7 +30,7 @@ public final class AcceptStoreCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
-    print(new Operations(this, client).ended(begun), printout);
+    print(new Operations(this, client).await(begun), printout);
     printout.line(
         "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"
             + " versions back. For other images: "

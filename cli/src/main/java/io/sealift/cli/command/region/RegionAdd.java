@@ -166,7 +166,7 @@ public final class RegionAdd extends ClientCommand {
     var request =
         new RegionApi.Replacement(Optional.of(force), handover.map(KeyRingHandover::ringId));
     OperationJson losses =
-        new Operations(this, client).ended(replaceWhenSilent(client, id, request));
+        new Operations(this, client).await(replaceWhenSilent(client, id, request));
     losses.lines().orElse(List.of()).forEach(this::note);
     losses.result().ifPresent(this::note);
     printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));

@@ -46,6 +46,13 @@ public record RevocationLog(DecisionContext context) implements Decider {
     }
   }
 
+  /**
+   * Gives a revocation a new stamp, so that it wins over every entry that a site may still show.
+   */
+  public void renew(Optional<NameId> name, Revocations.Entry entry) {
+    note(name, entry.kind(), entry.id(), entry.build(), true);
+  }
+
   private void note(
       Optional<NameId> name,
       Kind kind,

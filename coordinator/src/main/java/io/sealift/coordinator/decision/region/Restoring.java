@@ -147,11 +147,12 @@ public record Restoring(DecisionContext context) implements Decider {
   private void requireKnown(List<String> except, List<Suspended> rights) {
     Set<String> unknown = new TreeSet<>(except);
     rights.forEach(right -> unknown.remove(right.name()));
-    for (Revocations.Entry proved : Revocations.recovered(state()).toList()) {
-      // The administrator's own decision counts even if the proof turns out to be outdated.
-      if (unknown.remove(proved.recovery().orElseThrow().subject())
-          && proved.kind() == Revocations.Kind.ACCESS_KEY) {
-        new RevocationLog(context).accessKey(proved.id(), true);
+    for (Revocations list : Revocations.all(state())) {
+      for (Revocations.Entry proved : list.recovered(state()).toList()) {
+        // The administrator's own decision counts even if the proof turns out to be outdated.
+        if (unknown.remove(proved.recovery().orElseThrow().subject())) {
+          new RevocationLog(context).renew(list.name(), proved);
+        }
       }
     }
     // The first step of this confirmation may have removed a region, and with it its keys.

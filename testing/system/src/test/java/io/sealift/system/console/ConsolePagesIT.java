@@ -383,7 +383,12 @@ class ConsolePagesIT {
     user.examine("restore-confirm");
     user.confirm();
 
-    assertThat(user.page().evaluate("sent[0].except")).isEqualTo(List.of("m-1:contractor"));
+    user.page().waitForCondition(() -> user.page().evaluate("sent.length").equals(2));
+    List<String> except = List.of("m-1:contractor");
+    assertThat(user.page().evaluate("sent"))
+        .as("the sites are admitted before the keys")
+        .isEqualTo(
+            List.of(Map.of("except", except, "onlyRegions", true), Map.of("except", except)));
   }
 
   @Test
