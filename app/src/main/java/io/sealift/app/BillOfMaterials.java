@@ -40,7 +40,7 @@ final class BillOfMaterials {
     boolean isRuntime = arguments[0].equals("runtime");
     Path file = Path.of(arguments[2]);
     if (!isRuntime && Files.notExists(file)) {
-      // Maven writes none with --offline. Then nothing can be packed, but tests must run.
+      // Maven writes no bom.json with --offline. Packaging then fails, but tests must run.
       return;
     }
     BillOfMaterials bill =
@@ -129,7 +129,7 @@ final class BillOfMaterials {
     add(bom, "platform", ThirdPartyList.RUNTIME, list.runtime().licence())
         .put("version", Runtime.version().toString())
         .put("publisher", System.getProperty("java.vendor"))
-        // Databases of weaknesses know all builds of OpenJDK by this name.
+        // Vulnerability databases know all builds of OpenJDK by this name.
         .put("cpe", "cpe:2.3:a:oracle:openjdk:" + version + ":*:*:*:*:*:*:*")
         .put("purl", "pkg:generic/openjdk@" + version);
   }

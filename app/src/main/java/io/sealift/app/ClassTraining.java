@@ -47,7 +47,7 @@ final class ClassTraining {
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /** The records of other commands, and the classes that a refused transfer does not reach. */
+  /** Matches the classes that the training does not reach, and that are therefore loaded by name. */
   private static final String FURTHER_CLASSES =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
 

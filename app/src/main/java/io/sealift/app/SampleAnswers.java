@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Makes up a coordinator's answers for {@link ClassTraining}. They follow the records of the API,
+ * Generates fake coordinator responses for {@link ClassTraining}. They follow the records of the API,
  * so a new field needs no change here.
  *
  * @param agent the address and the certificate of the only agent
@@ -60,7 +60,7 @@ record SampleAnswers(String agent, String certificateSha256) {
 
   private static final DiskDigest NO_DIGEST = DiskDigest.of(new byte[32]);
 
-  /** With these constants, a watch ends, an import uploads, and the status is no failure. */
+  /** The enum values for sample responses: they end a watch, start an upload and let status succeed. */
   private static final List<Enum<?>> PREFERRED =
       List.of(
           JobState.SUCCEEDED,

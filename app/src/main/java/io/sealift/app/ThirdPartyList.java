@@ -27,7 +27,7 @@ record ThirdPartyList(List<Component> components, List<String> licencesWithText)
     }
   }
 
-  /** Code inside a jar, of which Maven knows nothing. */
+  /** Third-party or native code that a jar bundles, and that Maven's metadata does not list. */
   record Part(String jar, String name, String licence, boolean isNative) {
     private static final Pattern FORM = Pattern.compile("(.+?) in (\\S+), under ([^;]+)(;.*)?");
 
@@ -73,7 +73,7 @@ record ThirdPartyList(List<Component> components, List<String> licencesWithText)
         parts);
   }
 
-  /** An indented line continues the one before it. */
+  /** Returns all values of a field. An indented line continues the line before it. */
   private static List<String> values(String text, String field) {
     return text.replaceAll("\n +", " ")
         .lines()

@@ -7,10 +7,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/**
- * A command that only has subcommands. To create all of them takes longer than most commands take,
- * so a group creates only the one that the command line names.
- */
+/** A command that only has subcommands, which it creates lazily. Creating all of them would take longer than most commands run, so it creates only the one that the command line names. */
 public final class CommandGroup {
   private final String name;
   private final String description;
@@ -35,7 +32,7 @@ public final class CommandGroup {
   /**
    * Creates the group.
    *
-   * @param words that follow its name; it has all subcommands unless the first word names one
+   * @param words the arguments after the group's name; if the first names a subcommand, only that one is created
    */
   CommandLine build(List<String> words) {
     CommandLine group = CommandHelp.group(name, description);

@@ -64,7 +64,7 @@ public final class CommandTree {
   /** Environment: the commands that the launcher of a source tree adds, as text for the help. */
   private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
 
-  /** These show other commands. */
+  /** Commands that describe other commands, and so need the whole tree. */
   private static final Set<String> NEED_ALL = Set.of("help", "completion");
 
   private static final List<CommandHelp.Group> GROUPS =

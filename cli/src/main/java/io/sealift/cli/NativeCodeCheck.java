@@ -33,7 +33,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
           "serve",
           "disk");
 
-  /** More than the unpacked libraries need together. */
+  /** The free space to require. It exceeds the total size of the unpacked native libraries. */
   private static final int ROOM_BYTES = 4 << 20;
 
   @Override
@@ -53,7 +53,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     }
     try {
       RootPaths.requireSafeLocation(directory);
-      // Most passes of a timer load nothing, and they report a full disk themselves.
+      // Skip the space check for 'image follow': it rarely loads native code, and reports a full disk itself.
       if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
         return refuse(
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
@@ -75,7 +75,9 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     return code.value();
   }
 
-  /** False for a directory with {@code noexec}. Fails unless this many bytes can be written. */
+  /** Returns whether files in the directory can be executed, which {@code noexec} prevents.
+ *
+ * @throws IOException if a file of {@code roomBytes} cannot be written there */
   public static boolean allowsPrograms(Path directory, int roomBytes) throws IOException {
     Path probe = Files.createTempFile(directory, "sealift", "");
     try {

@@ -7,10 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import picocli.CommandLine;
 
-/**
- * Runs a command, and fails it when its result could not be written, as to a full disk. Java's
- * writers only remember that they failed.
- */
+/** Runs a command, and fails it if its output could not be written, for example to a full disk. {@code PrintWriter} swallows such errors and only sets a flag. */
 final class OutputCheck implements CommandLine.IExecutionStrategy {
   @Override
   public int execute(CommandLine.ParseResult parsed) {

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class ApiClient {
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
-  /** A request that is still refused after some seconds shows its reason. */
+  /** The retry at which the user is shown why the coordinator keeps refusing. */
   private static final int NOTED_ATTEMPT = 6;
 
   private static final int UNAUTHORIZED = 401;
@@ -145,7 +145,7 @@ public final class ApiClient {
 
   public WebRequest.Server server() throws IOException {
     WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
-    // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
+    // Fall back to this machine only if a certificate check proves that it is the server.
     return settings.hasAuthorities() ? server.orThisMachine() : server;
   }
 
@@ -268,7 +268,7 @@ public final class ApiClient {
       if (!call.isConnected() && !(e instanceof SSLException)) {
         throw unconnected(e);
       }
-      // A caller with its own limit has no time for a check, and a missing --ca is no bad path.
+      // Diagnose the network path, unless the caller has a deadline or only --ca is missing.
       boolean checks = timeout.equals(ANSWER_TIMEOUT) && !(isUntrusted(e) && trust.isEmpty());
       throw unreachable(checks ? ApiPath.fault(server()).orElse(reason(e)) : reason(e), e);
     }

@@ -11,14 +11,13 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 
-/** Names a bad path to the API. */
+/** Diagnoses faults in the network path to the coordinator's API. */
 public final class ApiPath {
   private ApiPath() {}
 
-  /**
-   * For a command that sets up a machine. It may take its time, while others must end within
-   * seconds if the head office is silent. The check sends no secret, so it trusts any certificate.
-   */
+  /** Diagnoses a failed connection. This is slow, so only setup commands use it. It sends no secret, and so trusts any certificate.
+ *
+ * @throws NoCoordinatorException if it finds a fault in the network path */
   public static void requireGood(URI api, Map<String, String> environment, IOException failure)
       throws IOException {
     var anybody = Optional.of(ShownCertificate.trustingAll(Optional.empty()).getSocketFactory());
@@ -29,7 +28,7 @@ public final class ApiPath {
     }
   }
 
-  /** Without TLS, the likelier mistake is an address that lacks the s of https. */
+  /** Describes a fault in the path, if any. Skips plain HTTP, where a wrong URL scheme is the likelier cause. */
   static Optional<String> fault(WebRequest.Server api) {
     return api.trust()
         .flatMap(tls -> HiddenFaults.of(api.dialer(), PortKind.API, api.trust()))

@@ -35,7 +35,7 @@ public record ClientSettings(
   /** The prefix of a saved {@link #AUTHORITIES} value that contains the certificates. */
   private static final String INLINE = "base64:";
 
-  /** The other paths are the same for all accounts, or about the caller's own access key. */
+  /** The API paths that take the {@code account} parameter. All others are global, or concern the caller's access key. */
   private static final Pattern PATHS_OF_ACCOUNTS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");
 
@@ -72,7 +72,7 @@ public record ClientSettings(
     this(endpoint, accessKey, Optional.empty());
   }
 
-  /** Reads settings out of variables with the names above. */
+  /** Reads the settings from {@code SEALIFT_*} variables. */
   static ClientSettings of(Map<String, String> variables) throws CommandFailure {
     URI endpoint = endpoint(ENDPOINT, required(variables, ENDPOINT));
     AccessKey key = accessKey(variables);
@@ -92,8 +92,9 @@ public record ClientSettings(
   /**
    * Reads a {@link LoginString}.
    *
-   * @param source names the text in the message of a refusal
-   */
+   * @param source names the text in the message of a refusal 
+ * @throws CommandFailure with {@code USAGE} if the text is no valid login
+ */
   public static ClientSettings ofLogin(String source, String text) throws CommandFailure {
     try {
       LoginString login = LoginString.parse(text);
@@ -108,7 +109,7 @@ public record ClientSettings(
     }
   }
 
-  /** Whether it names its authorities. Otherwise, the machine's trust store decides. */
+  /** Whether these settings name the trusted CAs. Otherwise, the system's trust store is used. */
   public boolean hasAuthorities() {
     return authorities.isPresent() || !certificates.isEmpty();
   }
@@ -118,7 +119,7 @@ public record ClientSettings(
     return authorities.isPresent() ? Pem.certificates(authorities.get()) : certificates;
   }
 
-  /** The settings as variables with the names above. */
+  /** Returns the settings as {@code SEALIFT_*} environment variables. */
   public Map<String, String> variables() {
     Map<String, String> variables = new TreeMap<>();
     variables.put(ENDPOINT, endpoint.toString());
@@ -132,7 +133,9 @@ public record ClientSettings(
     return variables;
   }
 
-  /** Reads the access key out of variables with the names above. */
+  /** Reads the access key from {@code SEALIFT_*} variables. 
+ * @throws CommandFailure with {@code USAGE} if the id or the secret is missing
+ */
   public static AccessKey accessKey(Map<String, String> variables) throws CommandFailure {
     return new AccessKey(
         required(variables, ACCESS_KEY_ID), required(variables, ACCESS_KEY_SECRET));
@@ -150,8 +153,9 @@ public record ClientSettings(
   /**
    * Reads an address. The console's address works, too. Any other path is refused.
    *
-   * @param name of the option or variable that has it, for the message of a refusal
-   */
+   * @param name of the option or variable that has it, for the message of a refusal 
+ * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
+ */
   public static URI endpoint(String name, String text) throws CommandFailure {
     try {
       URI uri = URI.create(text.contains("://") ? text : "http://" + text);
@@ -170,7 +174,9 @@ public record ClientSettings(
     throw CommandFailure.usage(name + ": must be http://host:port");
   }
 
-  /** Checks that the file, if one is named, has certificates. */
+  /** Checks that the file, if one is named, has certificates. 
+ * @throws CommandFailure with {@code USAGE} if no certificates can be read from the file
+ */
   public static Optional<Path> authorities(String name, String file) throws CommandFailure {
     if (file.isBlank()) {
       return Optional.empty();
@@ -190,9 +196,7 @@ public record ClientSettings(
   /** Returns the parameters of a request to this path: its own, and the account. */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
-    account
-        .filter(any -> PATHS_OF_ACCOUNTS.matcher(path).matches())
-        .ifPresent(name -> all.put("account", name));
+    if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) { all.put("account", account.get()); }
     return List.copyOf(all.entrySet());
   }
 }

@@ -73,7 +73,7 @@ public final class ClusterFinder {
       Optional<Path> trial,
       BooleanSupplier isStopped) {}
 
-  /** The directory is present if the address comes from it. */
+  /** A cluster's variables and their source. {@code directory} is present if the address is that of a trial cluster. */
   private record Variables(
       Map<String, String> values, Optional<ClusterSource> source, Optional<Path> directory) {
     Variables(Map<String, String> values, Optional<ClusterSource> source) {
@@ -85,8 +85,9 @@ public final class ClusterFinder {
    * Finds the cluster. If {@code sealift up} is starting it, waits for that.
    *
    * @param directory that {@code --dir} names
-   * @param context that {@code --context} names
-   */
+   * @param context that {@code --context} names 
+ * @throws CommandFailure with {@code USAGE} if the settings are missing or conflict, {@code NOT_FOUND} for an unknown context, or {@code FAILED} if a trial does not start in time
+ */
   public Cluster find(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     Variables found = variables(directory, context);
@@ -114,7 +115,9 @@ public final class ClusterFinder {
         () -> listening.isPresent() && !listening.get().isSet());
   }
 
-  /** Finds the access key alone, for commands that call no coordinator. */
+  /** Finds the access key alone, for commands that call no coordinator. 
+ * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown context
+ */
   public AccessKey findAccessKey(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     return ClientSettings.accessKey(variables(directory, context).values());
@@ -138,7 +141,7 @@ public final class ClusterFinder {
       }
       return named;
     }
-    // Even an empty one: after a failed $(…), a script must not act as the saved administrator.
+    // An empty SEALIFT_LOGIN counts too: after a failed $(…), a script must not fall back to the saved administrator.
     String login = environment.get(ClientSettings.LOGIN);
     if (login != null) {
       return ofLogin(login);
@@ -180,10 +183,7 @@ public final class ClusterFinder {
         .map(Path::of);
   }
 
-  /**
-   * Returns a line if commands here would not use this saved cluster, although it is the current
-   * one.
-   */
+  /** Returns a warning if an environment variable overrides the current saved context. */
   public Optional<String> overriding(String context) {
     return Stream.of(ClientSettings.LOGIN, ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
         .filter(name -> !environment.getOrDefault(name, "").isBlank())
@@ -210,7 +210,7 @@ public final class ClusterFinder {
         : new Variables(new HashMap<>(), Optional.empty());
   }
 
-  /** A trial's login has its own address and key, so files in its directory cannot redirect it. */
+  /** Reads a saved context. For a trial, too, it uses the saved address and key, so files in the trial's directory cannot redirect commands. */
   private Variables ofContext(String name, SavedContexts contexts)
       throws CommandFailure, InterruptedException {
     Optional<Path> trial = contexts.trialOf(name);

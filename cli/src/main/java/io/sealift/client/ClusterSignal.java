@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells other processes a fact about the cluster of a directory. The signal is a lock on one byte
+ * Signals to other processes that a trial cluster is starting or listening. The signal is a lock on one byte
  * of a file, so the kernel ends it when the process ends. Safe for use by many threads.
  */
 public final class ClusterSignal implements Closeable {
@@ -38,7 +38,7 @@ public final class ClusterSignal implements Closeable {
     return new ClusterSignal(directory.resolve("start.lock"), 0);
   }
 
-  /** The cluster listens on this port. Otherwise, any user of the machine may listen there. */
+  /** Returns the signal that the cluster owns this port. While it is unset, another local user could be listening there. */
   public static ClusterSignal listening(Path directory, int port) {
     return new ClusterSignal(directory.resolve("port.lock"), port);
   }
@@ -52,7 +52,7 @@ public final class ClusterSignal implements Closeable {
         locked = file.toRealPath();
         OWN.put(locked, position);
       } catch (IOException e) {
-        // Not a field: commands that only look must not pay for the start of the log.
+        // No static logger: commands that only read the signal must not wait for logging to initialize.
         LoggerFactory.getLogger(ClusterSignal.class).atWarn().setCause(e).log("cannot lock a file");
       }
     }

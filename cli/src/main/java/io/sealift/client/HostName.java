@@ -11,7 +11,7 @@ public final class HostName {
 
   private HostName() {}
 
-  /** Empty if the system does not tell it. */
+  /** Returns the kernel's host name, or empty without {@code /proc}. */
   public static Optional<String> read() throws IOException {
     return Files.exists(FILE)
         ? Files.readAllLines(FILE).stream().findFirst().map(String::strip)

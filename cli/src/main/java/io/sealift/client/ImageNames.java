@@ -26,7 +26,7 @@ public final class ImageNames {
 
   /** The name of an image's versions: {@code web}, or {@code ACCOUNT/web} if it is shared. */
   public static String name(ImageJson image) {
-    // Only the owner sees the key of an image.
+    // An image without a key name is shared, because only its owner sees the key.
     return (image.keyName().isEmpty() ? image.owner() + "/" : "") + image.name();
   }
 }

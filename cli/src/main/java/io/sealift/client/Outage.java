@@ -9,14 +9,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/**
- * Says once that a coordinator went away, and once that it is back. Safe for use by many threads.
- */
+/** Tracks whether the coordinator is reachable, and prints one note when an outage starts and one when it ends. Thread-safe. */
 final class Outage {
-  /** With the start of Java, a command ends within 5 seconds if no coordinator answers. */
+  /** The timeout for the first contact. Including JVM startup, a command without a coordinator fails within 5 seconds. */
   private static final Duration FIRST_CONTACT = Duration.ofSeconds(4);
 
-  /** Enough for three round trips of 600 ms and a lost packet. */
+  /** The minimum connect timeout: three round trips of 600 ms and one retransmission. */
   private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(3);
 
   private static final int MAX_LOAD = 8;

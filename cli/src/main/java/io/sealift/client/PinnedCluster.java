@@ -16,10 +16,9 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * A coordinator that has proved to belong to an authority of which the client knew only a
- * fingerprint. The machine's trust store has no part in this.
+ * A coordinator that was authenticated by certificate pinning: the client knew only its CA's fingerprint. The system's trust store is not used.
  *
- * @param server has no access key
+ * @param server an anonymous client for the coordinator
  * @param authorities all that the cluster trusts, as in its {@code ca.pem}
  */
 public record PinnedCluster(ApiClient server, List<X509Certificate> authorities) {

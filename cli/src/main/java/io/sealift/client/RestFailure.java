@@ -48,13 +48,13 @@ public final class RestFailure extends IOException implements Advised {
     return new RestFailure(status, ErrorJson.of(refusal, ""));
   }
 
-  /** Quotes an agent's refusal. It loses its remedy, because users paste those into a shell. */
+  /** Wraps an agent's error as untrusted text. Drops its remedy, because users paste remedies into a shell. */
   public static RestFailure ofAgent(int status, ErrorJson error) {
     Quotation words = new Quotation(error.text().orElse(error.message()));
     return reworded(status, error, words.by("the agent"), Optional.empty());
   }
 
-  /** A site's refusal that stands because no coordinator answers, with words that say so. */
+  /** Returns this site's refusal with {@code words} appended, for when no coordinator can be reached to overrule it. */
   public RestFailure standing(String words, IOException cause) {
     RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
     failure.initCause(cause);
@@ -84,7 +84,7 @@ public final class RestFailure extends IOException implements Advised {
         .equals(Optional.of(reason.publishedName().orElseThrow()));
   }
 
-  /** The job that makes the refused copy or import already. Empty for other reasons. */
+  /** Returns the id of the running job that conflicts with the refused copy or import, or an empty string. */
   public String jobId() {
     return error.flatMap(ErrorJson::jobId).orElse("");
   }
@@ -101,7 +101,7 @@ public final class RestFailure extends IOException implements Advised {
     return status == HttpURLConnection.HTTP_CONFLICT;
   }
 
-  /** Whether the request was decided against, rather than not dealt with. */
+  /** Whether the server rejected the request (status below 500), as opposed to failing to process it. */
   public boolean refused() {
     return status < FIRST_SERVER_ERROR;
   }
@@ -111,7 +111,7 @@ public final class RestFailure extends IOException implements Advised {
     return GATEWAY_ERRORS.contains(status) && (error.isEmpty() || field().equals("coordinator"));
   }
 
-  /** Whether the same request of any user, and at any time, would be refused, too. */
+  /** Whether the request's content caused the refusal, rather than authentication, permissions or rate limiting. */
   public boolean isAboutContent() {
     return refused() && !RIGHTS_OR_RATE.contains(status);
   }

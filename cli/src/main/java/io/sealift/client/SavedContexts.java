@@ -41,7 +41,9 @@ public final class SavedContexts {
     this.contexts = contexts;
   }
 
-  /** Reads the contexts of the user with this environment. */
+  /** Reads the contexts of the user with this environment. 
+ * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or too new, or {@code REFUSED} if root must not trust it
+ */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
     Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
@@ -92,7 +94,9 @@ public final class SavedContexts {
     return Collections.unmodifiableSortedMap(contexts);
   }
 
-  /** The variables of a context that must exist. */
+  /** The variables of a context that must exist. 
+ * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+ */
   public Map<String, String> variables(String name) throws CommandFailure {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {
@@ -106,7 +110,7 @@ public final class SavedContexts {
     return variables;
   }
 
-  /** The cluster's host, or its host and port if another cluster is saved under the host. */
+  /** Returns the default context name: the host, or host and port if another cluster is saved under that name. */
   public String nameFor(ClientSettings settings) {
     URI endpoint = settings.endpoint();
     Map<String, String> saved = contexts.get(endpoint.getHost());
@@ -133,7 +137,9 @@ public final class SavedContexts {
             settings.endpoint(), new AccessKey(id, secret), settings.authorities());
   }
 
-  /** Adds or replaces a context, and makes it the current one. */
+  /** Adds or replaces a context, and makes it the current one. 
+ * @throws CommandFailure with {@code USAGE} if there is no home directory
+ */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(Optional.of(name));
@@ -180,13 +186,17 @@ public final class SavedContexts {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
 
-  /** Makes a context the current one. */
+  /** Makes a context the current one. 
+ * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+ */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     write(Optional.of(name));
   }
 
-  /** Deletes a context with its access key. */
+  /** Deletes a context with its access key. 
+ * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+ */
   public void delete(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     contexts.remove(name);

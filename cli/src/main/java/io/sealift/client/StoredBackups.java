@@ -28,7 +28,9 @@ import java.util.stream.Stream;
  */
 public record StoredBackups(
     ApiClient client, RecoveryKey key, RecoveryKeys keys, List<BackupFileJson> files) {
-  /** Takes any key, because a site's last backup may be for one that the cluster has given up. */
+  /** Lists the coordinator's backups. The key is not checked, because a site's last backup may be encrypted to a replaced one. 
+ * @throws CommandFailure with {@code REFUSED} if the cluster has no recovery key
+ */
   public static StoredBackups of(ApiClient client, RecoveryKey key)
       throws IOException, InterruptedException, CommandFailure {
     BackupApi.BackupFilesJson listed = client.call(BackupApi.LIST_BACKUP_FILES);
@@ -42,7 +44,9 @@ public record StoredBackups(
     return new StoredBackups(client, key, keys, listed.files());
   }
 
-  /** Refuses a key that is not the cluster's current one. */
+  /** Refuses a key that is not the cluster's current one. 
+ * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
+ */
   public StoredBackups requireCurrentKey() throws CommandFailure {
     if (!keys.current().equals(key.publicHalf())) {
       throw CommandFailure.refused(
@@ -83,7 +87,7 @@ public record StoredBackups(
         Files.write(copy, piece, StandardOpenOption.APPEND);
       }
       SealedBackup backup = SealedBackup.read(name, copy);
-      // Otherwise a join line could carry the secrets of another machine to a branch.
+      // Check the backup's region, or a join command could hand one machine's secrets to another site.
       if (!backup.label().region().equals(file.region())) {
         throw new IOException(name + ": belongs to another machine");
       }

@@ -1,6 +1,6 @@
 package io.sealift.model;
 
-/** Numbers of things in messages. */
+/** Formats a count with the singular or plural of its noun. */
 public final class Counted {
   private Counted() {}
 
@@ -9,7 +9,7 @@ public final class Counted {
     return of(number, one, one + "s");
   }
 
-  /** The same for an irregular plural. */
+  /** Formats a count of a noun with an irregular plural. */
   public static String of(long number, String one, String many) {
     return number + " " + (number == 1 ? one : many);
   }

@@ -107,8 +107,7 @@ public enum FailureCode {
   }
 
   /**
-   * Whether damage to the snapshot that was read can cause it. An altered manifest may name a key
-   * that does not exist.
+   * Whether a damaged source snapshot can cause this failure. That includes {@code KEY_NOT_FOUND}, because an altered manifest may name a key that does not exist.
    */
   public boolean mayBeDamage() {
     return blamesSource() || this == SOURCE_GONE || this == KEY_NOT_FOUND;

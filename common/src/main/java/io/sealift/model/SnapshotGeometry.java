@@ -77,7 +77,7 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
     return segment * segmentSizeBytes;
   }
 
-  /** In bytes. */
+  /** Length of the segment in bytes. The last segment may be shorter than the others. */
   public long segmentLength(int segment) {
     return Math.min(segmentSizeBytes, sizeBytes - segmentOffset(segment));
   }

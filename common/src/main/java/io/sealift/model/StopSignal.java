@@ -11,7 +11,8 @@ public interface StopSignal {
   /** The longest wait between two checks, in milliseconds. */
   long CHECK_MILLIS = 100;
 
-  /** Throws an exception if the work is no longer wanted. Its code gives the reason. */
+  /** Returns if the work should continue.
+ * @throws FailureException if the work must stop, with a reason such as {@code CANCELLED}, {@code PAUSED} or {@code AGENT_STOPPING} */
   void check() throws FailureException;
 
   /** Whether the work hangs and was given up. Other work may then use its slots. */

@@ -24,7 +24,7 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
   /** Name of the header, in HTTP requests and Kafka records. */
   public static final String HEADER = "traceparent";
 
-  /** Later versions may have more fields after the flags. */
+  /** The number of fields in version 00. Later versions may have more fields after the flags. */
   private static final int FIELDS = 4;
 
   private static final int MAX_CHARACTERS = 512;

@@ -51,7 +51,7 @@ final class AdministratorAccount implements EffectMessages.Administrator {
     return key;
   }
 
-  /** Takes each account in the journal. */
+  /** Observes an account record of the journal, to learn when this process's key is stored. */
   synchronized void seen(Account account) {
     if (account.accessKeys().stream().anyMatch(this::isOwn)) {
       isNew = false;
@@ -87,7 +87,7 @@ final class AdministratorAccount implements EffectMessages.Administrator {
       key = fresh;
       isNew = true;
     } catch (IOException e) {
-      // The old keys must be suspended anyway.
+      // Do not throw, because the old keys must be suspended even without a new key.
       LOGGER
           .atError()
           .addKeyValue("file", file)

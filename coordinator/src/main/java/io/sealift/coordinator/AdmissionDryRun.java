@@ -65,7 +65,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
     Optional<Long> free =
         agents
             .latestIn(region, clock.instant())
-            .filter(agent -> agent.storeTotalBytes() > 0) // Otherwise, the agent cannot tell.
+            .filter(agent -> agent.storeTotalBytes() > 0) // 0 means an unknown size.
             .map(AgentRegistered::storeFreeBytes);
     List<SnapshotId> bases =
         target
@@ -91,14 +91,14 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         areEqual(state, plan, bases)
             ? Optional.of(0L)
             : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
-    Optional<Long> all = Optional.of(plan.bytes());
+    
     // Without an older version in the region, the whole disk is transferred, unless earlier copies
     // show that it compresses.
-    Optional<Long> seconds =
-        longer(
+    Optional<Long> all = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
+Optional<Long> seconds = longer(
             past.secondsFor(plan.bytes()),
             transferred
-                .or(() -> all.filter(bytes -> bases.isEmpty()))
+                .or(() -> all)
                 .flatMap(bytes -> secondsToTransfer(past, limit, measured, bytes)));
     return new PlannedTarget(
         region,
@@ -153,14 +153,13 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
     return RegionSettings.of(state, region)
         .calendar()
         .whyOff(region, clock.instant())
-        .or(() -> Optional.of("waits for hub " + lastSource(route)).filter(why -> route.size() > 2))
+        .or(() -> route.size() > 2 ? Optional.of("waits for hub " + lastSource(route)) : Optional.empty())
         .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
         .or(
             () ->
                 RegionViews.writeProblem(agents.aliveIn(region, clock.instant()))
                     .map(problem -> "may wait: " + problem.words()))
-        // The copy only may have to wait, because a source that cannot write may still be able to
-        // read.
+        // A wait is not certain, because a source that cannot write may still read.
         .or(
             () ->
                 agents
@@ -196,7 +195,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         .equals(plan.sourceSnapshots().stream().map(Snapshot::digest).toList());
   }
 
-  /** Applies the current rate limit, because earlier copies may have had none, or another one. */
+  /** Estimates the transfer time. Applies the current rate limit, because earlier copies may have had none, or another one. */
   private static Optional<Long> secondsToTransfer(
       PastCopies past, Optional<Long> limit, Optional<Long> measured, long bytes) {
     Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));

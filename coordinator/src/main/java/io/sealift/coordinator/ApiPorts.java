@@ -54,7 +54,7 @@ record ApiPorts(int api, int metrics) {
     CertificateMonitor configured = CertificateMonitor.startWith(own.current(), files, clock);
     opened.accept(configured);
     TlsCertificate substitute = own.current();
-    // The substitute is renewed, too.
+    // While the configured certificate is unusable, serve the cluster's own, with its renewals.
     Supplier<TlsCertificate> shown =
         () ->
             configured.problem().isPresent() && configured.current().equals(substitute)

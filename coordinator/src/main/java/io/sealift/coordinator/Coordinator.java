@@ -122,7 +122,7 @@ public final class Coordinator implements AutoCloseable {
     this.telemetry = telemetry;
     Directories.create(settings.dataDirectory());
     CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
-    // Before any file is written, because the mark refuses a cluster of another format.
+    // Open the mark before writing any file, because it refuses a cluster of another format.
     this.mark = JournalMark.open(files.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
@@ -247,9 +247,7 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /**
-   * The same. {@code waits} gets each reason to wait for Kafka, and backups get the machine's
-   * files.
+  /** Like {@link #start(CoordinatorSettings, Telemetry)}, but reports each reason to wait for Kafka to {@code waits}, and adds the machine's files to backups.
    */
   public static Coordinator start(
       CoordinatorSettings settings,
@@ -290,7 +288,7 @@ public final class Coordinator implements AutoCloseable {
       mark.saw(claim.generation());
       agents.engineClaimed(clock.instant());
     }
-    // Old records would each cost a write.
+    // Save the position only after the replay, because each old record would cost a file write.
     if (entity instanceof JournalRevision && isCaughtUp) {
       mark.reached(view.read(JournalRevision::history));
     }

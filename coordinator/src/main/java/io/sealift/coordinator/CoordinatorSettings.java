@@ -267,7 +267,7 @@ public record CoordinatorSettings(
     return new ClusterBackups(files, backupDirectory, source, view, clock, new SteadyClock());
   }
 
-  /** Sites need no public certificate, so its loss stops neither a start nor a restore. */
+  /** Checks the API's certificate, unless the cluster's own can replace it. Sites need no public certificate, so its loss must stop neither a start nor a restore. */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =
         values.find(AuthoritySettings.DIRECTORY).flatMap(AuthoritySettings::coordinatorIn);

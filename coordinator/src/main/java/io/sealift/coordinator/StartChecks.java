@@ -37,7 +37,7 @@ record StartChecks(
     try {
       check();
     } catch (IOException e) {
-      // Records of a newer release must not look lost.
+      // If records need a newer release, report that cause, so that they do not look lost.
       throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
     }
   }
@@ -71,7 +71,7 @@ record StartChecks(
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
       retries.pause();
     }
-    // Until the engine has suspended them, the API would accept keys that a lost record disabled.
+    // If the journal has lost records, wait until the engine has suspended the access keys. A lost record may have disabled one.
     var claim = new Retries(Backoff.NEARBY, ACCOUNT_TIMEOUT);
     while (lacksMarkedPosition() && engine.failure().isEmpty() && !claim.isOver()) {
       claim.pause();

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** The checks that follow from an agent's settings. The doctor and the agent itself run them. */
 public record AgentChecks(RegionAgentSettings settings) {
-  /** Beside the audit log, which belongs to this machine alone, and outlives a lost store. */
+  /** Returns the file for the agent's diagnostic state. It is next to the audit log, because that directory belongs to this machine alone and survives the loss of the store. */
   public Optional<Path> notesFile() {
     return settings
         .audit()
@@ -69,7 +69,7 @@ public record AgentChecks(RegionAgentSettings settings) {
         });
   }
 
-  /** Judges the agent's own word about its store, its keys and the cluster. */
+  /** Turns the agent's readiness into a check result, which fails if {@code whyNot} has a reason. */
   public CheckResult ready(Optional<String> whyNot) {
     return whyNot
         .map(
@@ -86,7 +86,7 @@ public record AgentChecks(RegionAgentSettings settings) {
                         .formatted(settings.agentId())));
   }
 
-  /** Must be repeated before each use, because tokens and credentials change. */
+  /** Adds the agent's secrets to the redaction. Must be repeated before each use, because tokens and credentials change. */
   public Redaction teach(Redaction redaction) {
     redaction.learn(System.getenv());
     redaction.learn(settings.kafka().admin());

@@ -110,7 +110,7 @@ final class AgentDoctor implements DiagnosisSender.Patient {
         .register(meters);
   }
 
-  /** The hub, or else the head office. Other sites may be behind NAT, which is no fault. */
+  /** Returns the agent that the network check must reach: one of the hub, or else of the head office. Other sites are not checked, because they may be behind NAT. */
   private List<NetworkChecks.AgentAddress> sources(Opened parts) {
     SourceAgents agents = parts.services().sources();
     Optional<RegionId> hub = parts.services().directives().hub();
@@ -171,7 +171,7 @@ final class AgentDoctor implements DiagnosisSender.Patient {
     }
   }
 
-  /** Notes the agent's end. Must be called while its reporter is open. */
+  /** Records in the diagnostic state that the agent has stopped. Must be called while its reporter is open. */
   void close() {
     steps.close();
     saves.close();
@@ -181,7 +181,7 @@ final class AgentDoctor implements DiagnosisSender.Patient {
     }
   }
 
-  /** A second process with the agent's id, or data of another format, must leave no trace. */
+  /** Records and reports a failed start. Writes nothing if another process runs with this agent id, or if the data has an unsupported format. */
   void couldNotStart(Exception problem) {
     if (failure.isEmpty()
         && !notebook.belongsToOther()

@@ -22,8 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where others reach this agent. Unless the settings name a host, its first address is the
- * machine's on the way to Kafka. The machine's other addresses follow. DHCP or a VPN may change
+ * The addresses that this agent advertises. Unless the settings name a host, the first one is the local address of the machine's route to Kafka. The machine's other addresses follow. DHCP or a VPN may change
  * them at any time. Thread-safe.
  */
 final class AgentEndpoints {
@@ -54,7 +53,7 @@ final class AgentEndpoints {
     return Futures.await(listen.apply(settings.bindHost(), port), "open port " + port);
   }
 
-  /** Returns whether an address has changed. */
+  /** Reads the machine's addresses again, and returns whether one has changed. */
   boolean follow() {
     List<String> before = machine;
     machine = MachineAddresses.list();
@@ -100,7 +99,7 @@ final class AgentEndpoints {
     return Endpoint.of(host(), settings.ports().advertisedControl().orElse(controlPort));
   }
 
-  /** A first address on the loopback device says that the agent is for this machine alone. */
+  /** Returns the addresses to advertise. If the first one is a loopback address, the agent serves only this machine, so the others are omitted. */
   AgentPorts ports() {
     Endpoint first = control();
     String bound = Endpoint.inUrl(settings.bindHost());

@@ -274,7 +274,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   private void sweep() {
-    // All agents of a region share its store, so one of them is enough. The store of a removed
+    // All agents of a region share its store, so only one of them sweeps. The store of a removed
     // region stays as it is.
     if (!agents.isRemoved(settings.region())
         && sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {

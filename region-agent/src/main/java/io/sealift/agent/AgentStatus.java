@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** How far an agent has come, and what it waits for. Thread-safe. */
+/** The progress of an agent's startup, and the reason why it is waiting. Thread-safe. */
 final class AgentStatus {
   private final KafkaHealth health;
   private final Consumer<String> waits;
@@ -19,7 +19,7 @@ final class AgentStatus {
   private volatile boolean isServing;
   private volatile String waitsFor = "starting";
 
-  /** Each consumer receives a line for people: before the agent serves hosts, and from then on. */
+  /** Status lines go to {@code waits} until the agent serves hosts, and to {@code serves} afterwards. */
   AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
     this.health = health;
     this.waits = waits;
@@ -30,7 +30,7 @@ final class AgentStatus {
     return health;
   }
 
-  /** The agent has a saved view. With an offline limit, it may not serve it yet. */
+  /** Records that the agent has loaded its saved view. {@code serving} is false if {@code --max-offline} forbids serving that view yet. */
   void resumed(boolean serving) {
     hasView = true;
     isServing = serving;
@@ -62,7 +62,7 @@ final class AgentStatus {
     joined.complete(null);
   }
 
-  /** Returns true only to the first caller after the agent has joined. */
+  /** Records that the agent no longer takes tasks. Returns true only to the first caller after the agent has joined. */
   boolean stopTasks() {
     return takesTasks.getAndSet(false);
   }

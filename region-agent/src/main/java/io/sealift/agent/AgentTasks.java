@@ -23,7 +23,7 @@ import io.sealift.blocks.patch.UnitPool;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.message.TaskMessage;
 
-/** Gives each kind of task what it needs. */
+/** Creates the handler for each kind of task, with its dependencies. */
 record AgentTasks(
     UnfinishedSnapshots unfinished,
     CommittedSnapshots committed,

@@ -92,7 +92,7 @@ final class ClusterSession {
       CoordinatorTime time,
       HostService hosts) {}
 
-  /** Does not use the network yet. */
+  /** Creates the session. It uses the network only after {@link #start}. */
   ClusterSession(
       RegionAgentSettings settings,
       Site site,
@@ -149,7 +149,7 @@ final class ClusterSession {
         tasks.freeSlots(), site.entry().status(keys, services.storeProblem()), keys);
   }
 
-  /** Returns at once. The status shows the result. */
+  /** Joins the cluster in the background. The {@link AgentStatus} shows the result. */
   @SuppressWarnings("checkstyle:IllegalCatch") // A defect must end the agent, not only its join.
   void start() {
     joining.once(
@@ -191,13 +191,13 @@ final class ClusterSession {
               reporter.pace().wake();
             });
     watch.restWhen(reporter.pace()::isResting);
-    // Before the waits below, which can last for months if one side needs an upgrade.
+    // Start renewing now: the waits below can last for months if one side needs an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
       status.waiting(services.directives().whyNoStore());
     }
     site.entry().await(services.admission(), status::waiting);
-    // A clone waits here. It follows the view, so that withdrawn rights also end for its hosts.
+    // A cloned machine blocks in awaitId. Follow the view first, so revocations reach its hosts.
     read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
     awaitRingDirective();
@@ -228,7 +228,7 @@ final class ClusterSession {
     return !hasReachedKafka || health.isUnreachable();
   }
 
-  /** A clone's reports would replace those of the real agent. */
+  /** Whether this process may report. A clone must not replace the real agent's reports. */
   boolean speaksForAgent() {
     return !membership.isClone() && !membership.isRemoved();
   }
@@ -264,7 +264,7 @@ final class ClusterSession {
     }
   }
 
-  /** Returns when the handler has got the topic's old records. */
+  /** Starts to read the topic, and returns when the handler has received all existing records. */
   private void read(String topic, RecordHandler handler) throws InterruptedException {
     KafkaSettings kafka = settings.kafka().withLongFetches();
     var reader = TopicReader.fromBeginning(kafka, List.of(topic), health, handler);
@@ -282,7 +282,7 @@ final class ClusterSession {
     }
   }
 
-  /** Only a Kafka without access rules lets an agent of a removed region come this far. */
+  /** Waits while the region is removed. This happens only if Kafka has no access rules. */
   private void awaitRegion() throws InterruptedException {
     if (membership.isRemoved()) {
       reportRemoval();
@@ -292,7 +292,7 @@ final class ClusterSession {
     }
   }
 
-  /** Otherwise the agent would conclude that its region has no key ring, and might create one. */
+  /** Waits while the key ring's directive needs a newer release. Otherwise the agent would conclude that its region has no key ring, and might create one. */
   private void awaitRingDirective() throws InterruptedException {
     KnownKeys keys = site.knownKeys();
     keys.ringNeedsUpgrade().ifPresent(status::waiting);
@@ -310,13 +310,18 @@ final class ClusterSession {
   }
 
   private void checkMembership() {
-    health.problem().ifPresent(any -> reporter.pace().wake());
+    if (health.problem().isPresent()) {
+reporter.pace().wake();
+}
     if (!membership.isRemoved()) {
       if (!membership.hasId()) {
-        // Not even unregister: the registration is the other machine's now.
+        // Send nothing more, and do not unregister: another machine owns the registration now.
         reporter.abort();
       }
-      membership.reasonToStop().filter(reason -> stopTasks()).ifPresent(status.failure()::complete);
+      Optional<String> reason = membership.reasonToStop();
+if (reason.isPresent() && stopTasks()) {
+status.failure().complete(reason.get());
+}
     } else if (stopTasks()) {
       reportRemoval();
       // Kafka refuses this region from now on, so every client would only retry.
@@ -370,7 +375,7 @@ final class ClusterSession {
       probes.close();
       address.close();
       damage.close();
-      // Not earlier: other agents refuse requests from an agent that is not registered.
+      // Unregister only now, because other agents refuse requests from an unregistered agent.
       heartbeat.close();
       if (watch != null) {
         watch.close();
@@ -378,7 +383,7 @@ final class ClusterSession {
     }
   }
 
-  /** Closes the rest. Until then, other agents can finish their transfers. */
+  /** Closes the remaining Kafka clients. Until then, other agents can finish their transfers. */
   void disconnect() {
     readers.forEach(TopicReader::close);
     renewal.ifPresent(CertificateRenewal::close);

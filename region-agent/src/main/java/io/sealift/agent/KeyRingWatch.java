@@ -34,7 +34,7 @@ final class KeyRingWatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  // A broker may hold back an answer, but delivers it together with the next one.
+  // Offers repeat quickly, because a broker may delay a response until it has the next one.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
@@ -101,7 +101,7 @@ final class KeyRingWatch implements AutoCloseable {
     }
   }
 
-  /** Never waits. */
+  /** Returns how the key ring is protected, and the current outage, if any. Never blocks. */
   KeyProtection protection() {
     return new KeyProtection(settings.keys().kind(), outage.map(Quotation::new));
   }
@@ -169,12 +169,12 @@ final class KeyRingWatch implements AutoCloseable {
     }
   }
 
-  /** Looks at the store only now, because a bucket would get a request with each check. */
+  /** Sends the report, and adds whether the store has snapshots. Only this method asks the store, so that a bucket does not get a request for every check. */
   private void send(KeyRingChecked report) {
     reporter.accept(report.withHasSnapshots(!storeIsEmpty.getAsBoolean()));
   }
 
-  /** Throws only in an outage. */
+  /** Checks the key ring, and creates it if allowed. Problems go into the report; only an outage of Vault or the bucket throws. */
   private KeyRingChecked check(boolean starting) throws KmsException {
     KeyRingAccepted accepted = known.ring();
     Optional<KeyRingFindings> found = Optional.empty();
@@ -220,7 +220,7 @@ final class KeyRingWatch implements AutoCloseable {
         false);
   }
 
-  /** Only the region's own ring opens its snapshots, also if the journal knows nothing of them. */
+  /** Whether a new key ring may be created. It could not open existing snapshots, so the store must be empty, unless the old ring was given up. */
   private boolean mayCreate(KeyRingAccepted accepted) {
     return accepted.ringId().isEmpty()
         && (accepted.givenUpAt().isPresent() || storeIsEmpty.getAsBoolean());

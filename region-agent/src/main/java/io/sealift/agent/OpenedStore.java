@@ -26,7 +26,8 @@ record OpenedStore(
         StoreMarker.open(location, settings.region(), new RandomIdSource()),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
-        // The status must not blame an untested server for a limit that the lack of Vault explains.
+        // Unchecked and without Vault: assume conditional writes, so that the status names the
+// missing Vault, not the server, as the reason for the limit of one agent.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

@@ -184,7 +184,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * The same, with a wrapper around the reports of its work. Tests make a hostile agent with it.
+   * Like {@link #start(RegionAgentSettings, Telemetry)}, but wraps the reporter of the agent's tasks. Tests use this to simulate a hostile agent.
    */
   public static RegionAgent start(
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
@@ -233,8 +233,11 @@ public final class RegionAgent implements AutoCloseable {
    * join now. It then joins in the background, and {@link #failure} reports a refusal.
    *
    * @param waits receives the agent's state in one line, until it serves hosts
-   * @param serves receives the state from then on
-   */
+   * @param serves receives the state from then on 
+ * @throws StoreException if the store is not the region's, or another agent with this id is running
+ * @throws KmsException if the key ring is not the region's, or no password opens it
+ * @throws IOException if the audit log cannot be written
+ */
   public static RegionAgent startAlone(
       RegionAgentSettings settings,
       Telemetry telemetry,
@@ -335,7 +338,7 @@ public final class RegionAgent implements AutoCloseable {
     LOGGER.atInfo().log("region agent stopped");
   }
 
-  /** No task can report now. And Kafka's clients may hang in a name lookup, so they get a limit. */
+  /** Leaves the cluster while Kafka is unreachable. Tasks get no grace time, because they cannot report. Closing has a timeout, because Kafka's clients may hang in a DNS lookup. */
   private void leaveOffline() {
     CompletableFuture.runAsync(
             () -> {

@@ -181,7 +181,8 @@ public final class RegionAgentConfig {
     return ConfigReader.read(KEYS, KafkaSettings.CLIENT_KEYS, CHECKS, file, environment);
   }
 
-  /** The same for a backup or a restore, which must work without a usable certificate. */
+  /** Like {@link #read}, but does not check the management certificate, because a backup or a restore must work without it.
+ * @throws ConfigException with every problem that was found */
   public static ConfigValues readWithAnyCertificate(
       Optional<Path> file, Map<String, String> environment) throws ConfigException {
     List<ConfigCheck> checks = CHECKS.stream().filter(not(MANAGEMENT_TLS::equals)).toList();

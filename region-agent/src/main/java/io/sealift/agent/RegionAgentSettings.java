@@ -56,7 +56,7 @@ public record RegionAgentSettings(
     return storeLocation(storeDirectory, bucket, meters);
   }
 
-  /** For a command that has only these settings. */
+  /** Returns the store's location, for a command that has no complete agent settings and no metrics. */
   public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
       throws StoreException {
     return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());
@@ -115,7 +115,7 @@ public record RegionAgentSettings(
       Duration stallTimeout,
       Duration restAfter)
       implements RegionAgentSettingsLimitsBuilder.With {
-    /** Kafka or other programs may use the same disk. */
+    /** Bytes to leave free by default, because Kafka or other programs may use the store's disk. */
     public static final long DEFAULT_STORE_RESERVE = 256 << 20;
 
     private static final int MAX_SLOTS = 64;

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 final class StoreEntry implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreEntry.class);
 
-  // A broker may hold back an answer for up to two seconds, but delivers it together with the next
-  // one.
+  // Offers repeat quickly, because a broker may delay a response for up to two seconds, unless it
+// has the next one.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /** A store that belongs to another cluster is refused after this many offers. */
@@ -56,7 +56,7 @@ final class StoreEntry implements AutoCloseable {
     try {
       this.opened = openWithRetries();
     } catch (StoreException e) {
-      // The cluster of a store with another format must not be changed either.
+      // If the store's data format is unsupported, report nothing: its cluster must not change.
       if (DataFormat.refusalIn(e).isEmpty()) {
         offer(Optional.empty());
       }
@@ -92,7 +92,7 @@ final class StoreEntry implements AutoCloseable {
     return opened;
   }
 
-  /** Never waits for the store. */
+  /** Returns the store's status for the agent's registration, without accessing the store. */
   StoreStatus status(KeyProtection keys, Optional<String> problem) {
     if (settings.bucket().isEmpty()) {
       return new StoreStatus(

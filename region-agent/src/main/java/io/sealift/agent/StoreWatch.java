@@ -33,11 +33,11 @@ final class StoreWatch {
     ask();
   }
 
-  /** Hangs if the store does. */
+  /** Refreshes the store's free space and health. Blocks for as long as the store hangs. */
   void ask() {
     try {
       space = store.space();
-      // A frozen disk still answers reads. But an idle disk may rest.
+      // Test a write, as a frozen disk still answers reads. Skip it when idle, so disks can sleep.
       if (busySeconds.get() >= WRITE_SECONDS || failure.isPresent()) {
         busySeconds.set(0);
         store.requireWrites();
@@ -47,7 +47,7 @@ final class StoreWatch {
       if (failure.isEmpty()) {
         LOGGER.atWarn().setCause(e).log("store cannot be checked");
       }
-      // A full or read-only disk is still a source, and has its own problem.
+      // A full or read-only disk can still be read, and is reported separately as a write problem.
       failure =
           WriteRefusal.ofDisk(e).isPresent()
               ? Optional.empty()
@@ -68,7 +68,7 @@ final class StoreWatch {
     }
   }
 
-  /** Call it once a second. Counts calls, because the process may have been suspended. */
+  /** Advances the timeouts; call it once a second. Counts calls instead of reading a clock, because the process may have been suspended. */
   void tick(boolean hasAttempts) {
     silentSeconds.incrementAndGet();
     busySeconds.updateAndGet(seconds -> hasAttempts ? seconds + 1 : 0);

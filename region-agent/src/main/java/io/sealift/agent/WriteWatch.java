@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whether the agent can write. One thread calls {@link #check}, and any thread may ask for
+ * Monitors whether the agent can write its store, key ring and audit log. One thread calls {@link #check}, and any thread may ask for
  * the result.
  */
 final class WriteWatch {
   private static final Logger LOGGER = LoggerFactory.getLogger(WriteWatch.class);
 
-  /** Without a suspicion, it writes only once a minute, as the saving of the view does. */
+  /** A healthy directory gets a test write only once in this many checks: once a minute, as often as the view is saved. */
   private static final int QUIET_CHECKS = 30;
 
   private final Map<Target, Path> directories = new EnumMap<>(Target.class);
@@ -37,7 +37,7 @@ final class WriteWatch {
         .ifPresent(file -> directories.put(Target.AUDIT_LOG, Directories.of(file)));
   }
 
-  /** Hangs if a disk does. */
+  /** Probes the directories and updates {@link #problem}. Blocks for as long as a disk hangs. */
   void check() {
     boolean isDue = checks++ % QUIET_CHECKS == 0 || problem.isPresent();
     Optional<WriteProblem> found =

@@ -62,6 +62,10 @@ public record BrokerConfig(
     return new BrokerConfig(host, other, localPort, data, certificate);
   }
 
+/** Starts the broker in this process.
+ * @throws CommandFailure with {@code USAGE} if a certificate file cannot be read
+ * @throws IOException if the broker does not start, for example on a full disk
+ */
   public EmbeddedKafka start() throws IOException, CommandFailure {
     Path keyStore = readable(certificate.resolve(RoleCertificate.BOTH));
     Path authorities = readable(certificate.resolve(RoleCertificate.AUTHORITIES));

@@ -24,35 +24,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the broker's memory and work for strangers, and for each site. An account's producer
+ * Limits the broker's memory and work for unauthenticated clients, and for each site. An account's producer
  * counts as a site. Kafka's own limits are the same for all clients, so an attacker who reaches
  * them locks everybody out. Thread-safe.
  */
 final class BrokerGuard {
-  /** The time for a site's budget. A handshake may take between one and two periods. */
+  /** The window of all rate limits. A TLS handshake times out after one to two periods. */
   static final int PERIOD_SECONDS = 10;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerGuard.class);
 
-  /** Each takes up to 100 KiB. */
+  /** The limit of concurrent TLS handshakes. Each handshake takes up to 100 KiB. */
   private static final int MAX_HANDSHAKES = 512;
 
-  /** New connections in a period. */
+  /** The new connections that the known addresses of one user may open in a period. */
   private static final int USER_STARTS = 500;
 
   private static final int STRANGER_STARTS = 30;
   private static final int ALL_STRANGER_STARTS = 150;
 
-  /** An agent has about 11. */
+  /** The limit of one site's open connections. An agent needs about 11. */
   private static final int SITE_CONNECTIONS = 200;
 
-  /** Kafka's write quota keeps honest agents far below this, but reconnecting evades the quota. */
+  /** The bytes that a site may send in a period. Kafka's write quota keeps honest agents far below this limit, but reconnecting evades the quota. */
   private static final int SITE_BYTES = 4 << 20;
 
-  /** For a site without access rules: enough to learn from Kafka that it has no access. */
+  /** The bytes per period for a site without ACLs: enough to receive Kafka's refusal. */
   private static final int REFUSED_SITE_BYTES = 256 << 10;
 
-  /** What each request counts beyond its size. */
+  /** The fixed cost that each request adds to its size in the site's budget. */
   private static final int REQUEST_BYTES = 256;
 
   private final KnownAddresses known;
@@ -74,7 +74,7 @@ final class BrokerGuard {
       requests = Principals.isOfAccessKey(user) ? SiteRequests.ofProducer() : new SiteRequests();
     }
 
-    /** Kafka closes the connection after the exception. */
+    /** Throws if the site exceeds a limit, which makes Kafka close the connection. */
     void require(boolean isWithinLimits) {
       if (!isWithinLimits) {
         isOverBudget = true;
@@ -83,7 +83,7 @@ final class BrokerGuard {
     }
   }
 
-  /** Kafka asks it for the memory of each request, as soon as the size has arrived. */
+  /** A client connection. It acts as a memory pool, because Kafka then passes it the size of each request before reading the body. */
   private final class Connection extends SimpleMemoryPool {
     final SelectionKey key;
     final String address;
@@ -108,12 +108,12 @@ final class BrokerGuard {
     this.known = known;
   }
 
-  /** Each start of the broker loads its access rules again. */
+  /** Sets the test for whether a user has ACLs. Each start of the broker reloads them. */
   synchronized void follow(Predicate<String> rules) {
     hasRules = rules;
   }
 
-  /** If there are too many handshakes, the address with the most loses its oldest. */
+  /** Registers a new connection, and returns its memory pool. If there are too many handshakes, the address with the most loses its oldest one. */
   synchronized MemoryPool opened(SelectionKey key) {
     Connection fresh = new Connection(key);
     Optional<String> user = known.userOf(fresh.address);
@@ -171,7 +171,7 @@ final class BrokerGuard {
         || Principals.isOfAccessKey(connection.user)) {
       Site site = sites.computeIfAbsent(connection.user, Site::new);
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
-        // Kafka notices a cut only when it has answered, so a connection counts until it is gone.
+        // Kafka notices a shutdown only after its response, so such connections still count.
         site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
         cut(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
       }
@@ -199,7 +199,7 @@ final class BrokerGuard {
     site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
   }
 
-  /** Kafka then finds the connection ended, and frees it. After a close, it would not notice. */
+  /** Shuts the socket down, so that Kafka sees the end of the stream and frees the connection. Kafka would not notice a closed socket. */
   static void cut(SelectionKey key) {
     try {
       ((SocketChannel) key.channel()).shutdownInput().shutdownOutput();

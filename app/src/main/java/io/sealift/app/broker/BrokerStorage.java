@@ -27,7 +27,7 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** The storage of the embedded broker: the folder {@code data/} in its directory. */
 final class BrokerStorage {
   /**
-   * If there is no room for index files when Kafka starts, it considers its records damaged and
+   * The free space that a start requires. If there is no room for index files when Kafka starts, it considers its records damaged and
    * deletes them.
    */
   private static final long START_BYTES = 64 << 20;
@@ -47,7 +47,7 @@ final class BrokerStorage {
 
   private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
 
-  /** An empty file, which no power cut can damage. */
+  /** The name of the file that marks the data format. It is empty, so no power cut can damage it. */
   private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
 
   private final Path data;
@@ -160,7 +160,7 @@ final class BrokerStorage {
     return roomToStart.shortage();
   }
 
-  /** The reason if a running start must be stopped. */
+  /** Describes the lack of disk space if a start in progress must be aborted. */
   Optional<String> shortageInRecovery() {
     return roomToRecover.shortage();
   }

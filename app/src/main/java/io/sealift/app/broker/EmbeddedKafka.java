@@ -39,7 +39,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   private static final String PORT_FILE = "port";
   private static final long LOOK_FOR_ROOM_MILLIS = 500;
   private static final long GUARD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-  // A disk may be full for a moment only. Repeated failures have another cause.
+  // Restarts are limited, because repeated failures are not caused by a briefly full disk.
   private static final int MAX_FAILURES = 5;
   private static final Duration SETTLED = Duration.ofMinutes(1);
 
@@ -118,9 +118,8 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
-  /**
-   * Renames the records of a stopped broker, so that it starts empty. They may be too damaged for a
-   * start.
+  /** Renames the data directory of a stopped broker, so that it starts empty. The old data may be too damaged for a start.
+ * @throws IOException if the data has a format that this release cannot read
    */
   public static void setAside(Path directory) throws IOException {
     BrokerStorage.setAside(directory);
@@ -234,7 +233,7 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
-  /** The keeper would swallow a failure, and the process would live on without a working broker. */
+  /** Wraps a task so that its failure ends the process. The executor would swallow the failure, and leave the process without a working broker. */
   @SuppressWarnings("checkstyle:IllegalCatch")
   private static Runnable vital(Runnable work) {
     return () -> {

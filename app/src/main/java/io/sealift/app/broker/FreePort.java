@@ -54,7 +54,7 @@ public final class FreePort {
     }
   }
 
-  /** Returns any free port but this one, which nothing listens on yet. */
+  /** Returns a free port other than {@code chosen}, which the caller has not bound yet. */
   public static int anyBut(int chosen) throws IOException {
     int port = any();
     while (port == chosen) {
@@ -89,7 +89,8 @@ public final class FreePort {
         : 0;
   }
 
-  /** Refuses a port that a user chose, if no server can listen there. */
+  /** Checks a port that the user chose.
+ * @throws IOException if the port cannot be bound */
   public static void require(int port) throws IOException {
     try {
       bound(port, true).close();

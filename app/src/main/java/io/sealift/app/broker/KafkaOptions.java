@@ -38,8 +38,9 @@ public final class KafkaOptions {
   /**
    * Returns the settings of a role, with the address and the rights that the options name.
    *
-   * @param rights the rights if the options name none; empty for those of the role
-   */
+   * @param rights the rights if the options name none; empty for those of the role 
+ * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
+ */
   public KafkaSettings over(KafkaSettings role, Optional<Path> rights)
       throws IOException, CommandFailure {
     KafkaOptions all = new KafkaOptions();

@@ -50,7 +50,7 @@ record KafkaSockets(ChannelBuilder original, BrokerGuard guard) implements Chann
     field(thread, "completedReceives").set(thread, requests);
     Field builder = field(thread, "channelBuilder");
     builder.set(thread, new KafkaSockets((ChannelBuilder) builder.get(thread), guard));
-    // These came in the last moment of the start. Their clients connect again.
+    // Drop the connections that were accepted before the guard. Their clients reconnect.
     var sockets = (java.nio.channels.Selector) field(thread, "nioSelector").get(thread);
     sockets.keys().forEach(BrokerGuard::cut);
   }

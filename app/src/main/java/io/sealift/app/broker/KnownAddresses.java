@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 final class KnownAddresses {
   private static final Logger LOGGER = LoggerFactory.getLogger(KnownAddresses.class);
 
-  /** So a user with many addresses replaces only its own ones. */
+  /** The limit is per user, so that a user with many addresses cannot evict those of others. */
   private static final int PER_USER = 8;
 
   private final Path file;
-  // By address, the oldest first.
+  // The user of each address, the oldest entry first.
   private final Map<String, String> users = new LinkedHashMap<>();
   private String saved;
 

@@ -20,16 +20,16 @@ import org.apache.kafka.common.requests.ShareFetchRequest;
 
 /** Finds a site's requests that would take far more of Kafka's memory than their size. */
 final class SiteRequests {
-  /** For a request without records, and for the names of all partitions that a site reads. */
+  /** The size limit of a request without records, and of all partition names that a site fetches. */
   private static final int SMALL = 4 << 10;
 
-  /** The largest record of a site's topics, and a small batch for its other topic. */
+  /** The size limit of a produce request: the largest record, plus a small batch for a second topic. */
   private static final int LARGE = (1 << 20) + (64 << 10);
 
-  /** For the records of a batch with their headers. An agent's batch has a few hundred. */
+  /** The limit of records plus headers in one batch. An agent's batch has a few hundred. */
   private static final int MAX_PARTS = 4_000;
 
-  /** A waiting fetch keeps its memory, also after its connection has ended. */
+  /** Limits a fetch's wait, because the fetch keeps its memory even after its connection has ended. */
   private static final int MAX_WAIT_MILLIS = 120_000;
 
   private final Set<Object> partitions = new HashSet<>();
@@ -45,8 +45,7 @@ final class SiteRequests {
     this.checksRecords = checksRecords;
   }
 
-  /**
-   * Third-party clients compress, and use older versions. So only the size of their records counts.
+  /** Creates the filter for an account's producer. It checks only the size of produce requests, because third-party clients compress and use older protocol versions.
    */
   static SiteRequests ofProducer() {
     return new SiteRequests(false);

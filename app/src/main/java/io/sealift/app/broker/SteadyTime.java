@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 
 /**
- * A time that never goes back, and follows a jump ahead only after it has lasted an hour. After a
+ * A clock for Kafka that never goes back, and follows a jump ahead only after it has lasted an hour. After a
  * step back by an hour, a broker would otherwise not connect to its controller for an hour. After a
  * step ahead, it would delete records early, and keep those that it dates in the future.
  */
@@ -15,7 +15,7 @@ final class SteadyTime implements Time {
   private static final long LONGEST_STOP_MILLIS = TimeUnit.DAYS.toMillis(7);
   private static final long LEAST_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  /** Kafka never changes this file, so its date can hold this time. The kernel's would be wrong. */
+  /** A file that Kafka never writes. Its modification time stores this clock's value across restarts, and is set explicitly because the system clock may be wrong. */
   private final File note;
 
   private long agreedAt = hiResClockMs();

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Confined to one thread.
  */
 final class BugReport {
-  /** Other free text may be a secret, as a command that prints a password. */
+  /** The text settings that the report shows. Others may contain secrets, such as a password command. */
   private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
 
   private final Redaction redaction = new Redaction();
@@ -40,7 +40,7 @@ final class BugReport {
     return redaction;
   }
 
-  /** A line that is no setting may be a pasted secret, which the error about it would repeat. */
+  /** Registers the secrets in the settings for redaction. A malformed line counts too, because it may be a pasted secret that an error message would repeat. */
   void learn(Properties settings) {
     redaction.learn(settings);
     settings.stringPropertyNames().stream()

@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
       "Checks services, settings, disks, clock, certificates, names, ports and packet size.",
       "Changes nothing. The exit code is 1 if a check fails."
     })
-@SuppressWarnings("try") // A scope of a user only has to be open.
+@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
 public final class DoctorCommand extends Subcommand {
   private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
@@ -137,7 +137,8 @@ public final class DoctorCommand extends Subcommand {
     if (directory == null) {
       startOnHost();
     } else {
-      trial = Optional.of(new TrialLayout(directory)).filter(own -> Files.isDirectory(own.sites()));
+      TrialLayout named = new TrialLayout(directory);
+trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty();
     }
     if (roles.isServerDown()) {
       list.add(CheckResult.notChecked("login", "it needs the services above"));
@@ -172,12 +173,12 @@ public final class DoctorCommand extends Subcommand {
           || environment().containsKey(ClientSettings.LOGIN)
           || SavedContexts.of(environment()).current().isPresent();
     } catch (CommandFailure e) {
-      // The check of the login names the damage.
+      // The saved contexts are damaged. The login check will report that.
       return true;
     }
   }
 
-  /** The image server and the timers have logins of their own. */
+  /** Starts the checks of the image server and the follow timers, each with its separate login. */
   private void startOnHost() throws InterruptedException {
     try {
       Optional<CheckResult> server = SystemTools.unit("sealift-serve");

@@ -22,9 +22,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A role on this machine, as its ports show it. So the check also works without systemd.
- *
+/** Checks a role on this machine by probing its ports, which also works without systemd.
  * @param file its settings, unless they are all in the environment
  */
 record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
@@ -35,7 +33,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
     return Endpoint.of(bindHost.matches("0\\.0\\.0\\.0|\\[?::]?") ? "127.0.0.1" : bindHost, port);
   }
 
-  /** Empty for port 0, because the role then chooses a new port at each start. */
+  /** Returns the probe for a port. Empty for port 0, because the role then chooses a new port at each start. */
   static Stream<PathCheck> port(String bindHost, int port, PortKind kind, boolean hasTls) {
     return port == 0
         ? Stream.empty()
@@ -61,7 +59,8 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
     }
   }
 
-  /** Returns one line. The failure is the one that the role's last process has noted. */
+  /** Checks that the role runs and responds at its ports.
+ * @param failure the error that the role's last process recorded when it ended */
   CheckResult check(Optional<String> failure) {
     boolean isUnit =
         SystemTools.hasSystemd()
@@ -70,7 +69,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
         isUnit ? SystemTools.unit(role.service()).filter(CheckResult::hasFailed) : Optional.empty();
     boolean isClosed = false;
     for (PathCheck port : ports) {
-      // This check shows no certificate, so a broker's refusal is its answer.
+      // The probe has no client certificate, so a refusal proves that the broker responds.
       Optional<PathFault> fault =
           port.fault().filter(found -> found.cause() != PathFault.Cause.NOT_ADMITTED);
       if (fault.filter(found -> found.cause() != PathFault.Cause.REFUSED).isPresent()) {

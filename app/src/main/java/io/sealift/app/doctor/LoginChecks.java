@@ -127,7 +127,7 @@ record LoginChecks(
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
   }
 
-  /** A machine cannot know whether it is behind the head office's own router. */
+  /** Adds a hint about hairpin NAT to a failed port check, because this machine may be behind the head office's router. */
   private static CheckResult withRouter(CheckResult line) {
     return line.hasFailed() && line.check().equals("port")
         ? CheckResult.failed(
@@ -161,8 +161,7 @@ record LoginChecks(
         client.proxies());
   }
 
-  /**
-   * Most branches are behind NAT. That is a fault only for a machine that imports or reads there.
+  /** Reports an unreachable site as not checked. Most branches are behind NAT, which matters only for a machine that imports or reads there.
    */
   private static List<CheckResult> optional(List<CheckResult> lines) {
     boolean isReached =

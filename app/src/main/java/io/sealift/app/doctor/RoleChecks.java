@@ -65,12 +65,12 @@ final class RoleChecks {
     this.environment = environment;
   }
 
-  /** Then the login of this machine cannot work either. */
+  /** Whether this machine's coordinator or broker is down, so that its login cannot work. */
   boolean isServerDown() {
     return isServerDown || isKafkaDown;
   }
 
-  /** A trial is one process that chooses its own ports, so its login shows whether it runs. */
+  /** Starts the checks of a trial's sites. They skip the ports, because a trial chooses its own, and the login check shows whether it runs. */
   void startInTrial(TrialLayout trial) throws IOException {
     isTrial = true;
     for (RegionId region : trial.regions()) {
@@ -81,8 +81,8 @@ final class RoleChecks {
   void startIn(MachineLayout layout) {
     isPackage = layout.equals(MachineLayout.PACKAGE);
     for (Role role : Role.values()) {
-      Optional<Path> file =
-          Optional.of(role.fileIn(layout.settings())).filter(path -> !Files.notExists(path));
+      Path path = role.fileIn(layout.settings());
+Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(path);
       String source = file.map(Path::toString).orElse("the environment of " + role.service());
       try {
         Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
@@ -147,7 +147,7 @@ final class RoleChecks {
         });
   }
 
-  /** A fault proves nothing here, because many routers forward only from the outside. */
+  /** Probes the address that sites join at. A failure counts as not checked, because many routers lack hairpin NAT. */
   private static CheckResult publicAddress(URI url) throws IOException {
     Endpoint address = Urls.server(url);
     String text = "the address for sites, %s, ".formatted(address);
@@ -250,7 +250,8 @@ final class RoleChecks {
       list.add(CheckResult.notChecked("ready", "the agent's store and keys"));
     }
     // The notes of a stopped agent may name certificates that have been replaced.
-    var sources = notes.filter(any -> runs).map(AgentNotes::sources).orElse(List.of());
+    Optional<AgentNotes> current = runs ? notes : Optional.empty();
+var sources = current.map(AgentNotes::sources).orElse(List.of());
     if (!isKafkaDown) {
       checks.startOnNetwork(list, sources);
     }
@@ -267,8 +268,7 @@ final class RoleChecks {
     List<CheckResult> results = new ArrayList<>();
     results.add(
         checks.ready(
-            Optional.of(ready.replaceFirst("^not ready: ", ""))
-                .filter(any -> !ready.equals("ready"))));
+            ready.equals("ready") ? Optional.empty() : Optional.of(ready.replaceFirst("^not ready: ", ""))));
     Matcher offset = CLOCK_OFFSET.matcher(page(checks.settings(), "/metrics"));
     if (comparesClock && offset.find()) {
       results.add(

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the programs of the system. A missing program is no error, because the doctor runs
+ * Runs system programs such as systemctl and journalctl. A missing program is no error, because the doctor runs
  * everywhere.
  */
 final class SystemTools {
@@ -54,7 +54,7 @@ final class SystemTools {
     }
   }
 
-  /** Empty if systemd does not know the unit, or neither runs nor enables it. */
+  /** Checks a systemd unit. Empty if systemd does not know the unit, or neither runs nor enables it. */
   static Optional<CheckResult> unit(String name) {
     Map<String, String> unit =
         ClusterFinder.read(
@@ -91,7 +91,7 @@ final class SystemTools {
               "fix this cause; the service then continues by itself"));
     }
     if (state.equals("inactive")) {
-      return Optional.of(stopped(name)).filter(any -> "enabled".equals(unit.get("UnitFileState")));
+      return "enabled".equals(unit.get("UnitFileState")) ? Optional.of(stopped(name)) : Optional.empty();
     }
     // The journal also contains the faults of earlier starts, which may be fixed by now.
     String start = "INVOCATION_ID=" + unit.get("InvocationID");
@@ -119,7 +119,7 @@ final class SystemTools {
         .orElse("this user finds no cause in the journal");
   }
 
-  /** Asks inside the sandbox of a service, which keeps the mounts that it had at its start. */
+  /** Checks that a service can write the directory. The test runs in the service's mount namespace, which keeps the mounts that it had at its start. */
   static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
     if (!ActingUser.isSwitched() || !hasSystemd()) {
       return ifWritable;
@@ -157,7 +157,7 @@ final class SystemTools {
     return CheckResult.failed("service", unit + " does not run", "systemctl enable --now " + unit);
   }
 
-  /** For a machine that cannot compare its clock with another of the cluster. */
+  /** Checks NTP synchronization, on a machine that cannot compare its clock with the cluster's. */
   static CheckResult clock() {
     return hasSystemd()
             && output("timedatectl", "show", "--value", "-p", "NTPSynchronized").equals("yes")

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * @param settings contains the settings of the roles, and their certificates in {@code tls}
  * @param data contains the files that the roles write
  */
-@SuppressWarnings("try") // A scope of a user only has to be open.
+@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
 public record MachineLayout(Path settings, Path data) {
   /** The directories of the Debian package. */
   public static final MachineLayout PACKAGE =
@@ -43,10 +43,10 @@ public record MachineLayout(Path settings, Path data) {
   /** Among the settings, the directory with the key ring's password. */
   private static final String KEY_RING = "key-ring";
 
-  /** The set-up has no option to move this file, so its path shows where a site was set up. */
+  /** Matches the path of the agent's certificate. No option moves that file, so its path shows the directory in which the site was set up. */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
-  /** Everything in one directory. */
+  /** Returns the layout that keeps settings and data in one directory. */
   public static MachineLayout in(Path directory) {
     Path whole = directory.toAbsolutePath().normalize();
     return new MachineLayout(whole, whole);
@@ -60,7 +60,7 @@ public record MachineLayout(Path settings, Path data) {
     return settings.resolve("tls");
   }
 
-  /** Exists if the set-up took credentials from its environment. */
+  /** The file of the S3 credentials. It exists if the set-up took them from its environment. */
   public Path s3Credentials() {
     return settings.resolve(StoreChange.CREDENTIALS_FILE);
   }
@@ -82,7 +82,7 @@ public record MachineLayout(Path settings, Path data) {
     return services.isPresent() ? services.get().user().enter() : () -> {};
   }
 
-  /** The same, after the services have got the files that an operator has copied in as root. */
+  /** Like {@link #actAsServices}, but first makes the service user the owner of files that an operator has copied in as root. */
   public ActingUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
     if (services.isPresent()) {
@@ -118,7 +118,7 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Only root can add a role's directory to the package's certificates. */
+  /** Creates the roles' certificate directories in the package's layout, where only root may do so. */
   public void createCertificateDirectories(Collection<String> roles) throws IOException {
     if (isPackage()) {
       createDirectories(roles.stream().map(certificates()::resolve).toList());
@@ -130,7 +130,7 @@ public record MachineLayout(Path settings, Path data) {
     writeSettings(file, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The same for any file beside the settings. */
+  /** Replaces any file in the settings directory. The services can only read it. */
   public void writeSettings(Path file, byte[] content) throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
       writeIfChanged(file, content);
@@ -141,7 +141,7 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Lets a trial on a full disk get as far as Kafka, which explains what to do. */
+  /** Writes the file only if its text differs. So a trial on a full disk reaches Kafka's start, which explains what to do. */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
   }
@@ -152,9 +152,8 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /**
-   * Refuses a server of another format before a command changes its files. Its roles do the same
-   * for directories in other places. Other problems of the file are left to the coordinator.
+  /** Checks the coordinator's data format, before a command changes any file. The roles check directories outside this layout themselves.
+ * @throws IOException if this release cannot read the format; other errors are ignored
    */
   public void requireCurrentFormat() throws IOException {
     try (ActingUser.Scope services = actAsServices()) {
@@ -164,7 +163,8 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Refuses a copy of a site's directory, or one that was moved. */
+  /** Checks that the site is still in the directory where it was set up.
+ * @throws CommandFailure with {@code REFUSED} if the directory was copied or moved */
   public void requireAtHome() throws IOException, CommandFailure {
     Path agent = Role.configuredIn(settings).get(Role.AGENT);
     if (agent == null) {
@@ -180,8 +180,8 @@ public record MachineLayout(Path settings, Path data) {
     requireHome(text, "the settings in " + settings);
   }
 
-  /**
-   * Settings have absolute paths. Elsewhere, they would lead to the files of the first directory.
+  /** Checks that the absolute paths in an agent's settings point into this layout.
+ * @throws CommandFailure with {@code REFUSED} if they point to another directory
    */
   public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
     Optional<Path> home = otherHome(agentSettings);
@@ -209,7 +209,7 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Returns settings of the site that has this agent, with their paths in this directory. */
+  /** Rewrites the paths in {@code text} from the site's old directory, which {@code agentSettings} shows, to this one. */
   public String movedHere(String agentSettings, String text) throws IOException {
     return otherHome(agentSettings)
         .map(

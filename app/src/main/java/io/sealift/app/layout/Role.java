@@ -28,7 +28,7 @@ public enum Role {
 
   private final String command;
 
-  /** A setting of this role only. The package's file does not set it. */
+  /** The setting that shows that the role is configured. The package's template does not set it. */
   private final String setting;
 
   Role(String command, String setting) {
@@ -90,7 +90,9 @@ public enum Role {
     };
   }
 
-  /** Reads and checks the role's settings. The environment wins over the file. */
+  /** Reads and checks the role's settings. The environment wins over the file. 
+ * @throws ConfigException with all missing or invalid settings
+ */
   public ConfigValues settings(Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     return switch (this) {

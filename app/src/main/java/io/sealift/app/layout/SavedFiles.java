@@ -27,16 +27,16 @@ import java.util.stream.Stream;
  */
 public record SavedFiles(Map<String, MachineLayout> sites, Optional<Path> authority)
     implements HeadOfficeBackup.MachineFiles {
-  /** The part of an installed site. */
+  /** The name of the backup part with an installed site's settings. */
   public static final String SETTINGS = "settings";
 
-  /** The region's name follows this prefix in the part of a trial's site. */
+  /** The name of the backup part of a trial's site is this prefix plus the region. */
   public static final String OF_TRIAL = SETTINGS + "-";
 
-  /** The part of an authority that belongs to no site's certificates. */
+  /** The name of the backup part for a certificate authority outside any site's directory. */
   public static final String AUTHORITY = "authority";
 
-  /** Begins the name of each certificate's file. */
+  /** The prefix of certificate files within a backup part. */
   public static final String TLS = "tls/";
 
   /** A coordinator whose settings are elsewhere, as in a container, saves only its authority. */
@@ -52,7 +52,7 @@ public record SavedFiles(Map<String, MachineLayout> sites, Optional<Path> author
         coordinator.authority().map(AuthoritySettings::directory));
   }
 
-  /** All sites of a trial are on the head office's machine. */
+  /** Selects the files of all sites of a trial, because they are all on the head office's machine. */
   public static SavedFiles of(CoordinatorSettings coordinator, TrialLayout trial) {
     return new SavedFiles(
         coordinator.regions().stream()

@@ -144,9 +144,8 @@ public final class SettingsFile {
    * The user's directory for backups. Unlike the others, it is never created, and may be missing.
    */
   Optional<Path> backupDirectory() throws IOException {
-    return Optional.of(get(CoordinatorSettings.BACKUP_DIRECTORY.name()))
-        .filter(path -> !path.isEmpty())
-        .map(Path::of);
+    String path = get(CoordinatorSettings.BACKUP_DIRECTORY.name());
+return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
   }
 
   /** The names of the settings of the ports that the role listens on. */
@@ -157,7 +156,8 @@ public final class SettingsFile {
         .toList();
   }
 
-  /** Refuses a new role if another program has one of its ports. */
+  /** Checks that the ports of a new role are free.
+ * @throws CommandFailure with {@code REFUSED} if a port is in use */
   public void requireFreePorts() throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
     for (String name : ports()) {
@@ -171,7 +171,8 @@ public final class SettingsFile {
     }
   }
 
-  /** Refuses what the sandbox of the package's services does not allow. */
+  /** Checks the settings against the systemd sandbox of the package's services.
+ * @throws CommandFailure with {@code USAGE} for a hidden directory or a port below 1024 */
   public void requireAllowed() throws IOException, CommandFailure {
     if (!layout.isPackage()) {
       return;
@@ -187,7 +188,9 @@ public final class SettingsFile {
     }
   }
 
-  /** Refuses paths that the sandbox of the package's services hides. */
+  /** Refuses paths that the sandbox of the package's services hides. 
+ * @throws CommandFailure with {@code USAGE} for a path in a home or temporary directory
+ */
   public void requireVisible(Collection<Path> paths) throws CommandFailure {
     for (Path path : paths) {
       if (layout.isPackage()
@@ -198,7 +201,7 @@ public final class SettingsFile {
     }
   }
 
-  /** Says which agent this is. A machine that is set up again keeps its id. */
+  /** Sets the agent's region and id if they are missing, so that a repeated set-up keeps the id. */
   public void nameAgent(RegionId region, AgentId id) throws IOException {
     for (Map.Entry<String, String> setting :
         Map.of(REGION, region.value(), AGENT_ID, id.value()).entrySet()) {
@@ -208,7 +211,8 @@ public final class SettingsFile {
     }
   }
 
-  /** Reads the saved file as its role does. These settings, by name, win over the file. */
+  /** Reads the saved file as its role does, with the overrides in {@code replaced}.
+ * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid */
   public ConfigValues read(Map<String, String> replaced) throws CommandFailure {
     Map<String, String> environment = new HashMap<>();
     replaced.forEach((name, value) -> environment.put(ConfigKey.variable(name), value));

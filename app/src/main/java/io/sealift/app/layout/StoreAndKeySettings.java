@@ -39,13 +39,14 @@ public final class StoreAndKeySettings {
   public static final List<String> OF_BUCKET =
       BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
 
-  /** All of these settings. */
+  /** The declarations of all {@code s3.*} and {@code keys.*} settings. */
   public static final List<ConfigKey<?>> KEYS =
       Stream.concat(BucketConfig.KEYS.stream(), KeyConfig.KEYS.stream()).toList();
 
   private final ConfigValues values;
 
-  /** Parses settings by name. Refuses unknown ones, and those that do not fit together. */
+  /** Parses settings by name.
+ * @throws ConfigException if a setting is unknown, invalid, or conflicts with another */
   public StoreAndKeySettings(Map<String, String> texts) throws ConfigException {
     Map<String, String> variables = new HashMap<>();
     for (Map.Entry<String, String> text : texts.entrySet()) {
@@ -138,7 +139,8 @@ public final class StoreAndKeySettings {
     }
   }
 
-  /** Refuses a move to or from a bucket that would leave the region's store behind. */
+  /** Checks that a change of the bucket settings does not leave the region's store behind.
+ * @throws IOException if the new location does not contain the store of the old one */
   public void requireStoreOf(StoreAndKeySettings old, Path oldDirectory, Path directory)
       throws IOException {
     if (bucket().equals(old.bucket())) {

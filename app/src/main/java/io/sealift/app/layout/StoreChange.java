@@ -31,17 +31,18 @@ public record StoreChange(
   private static final String KEY = "AWS_ACCESS_KEY_ID";
   private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
 
-  /** Uses settings that are valid only during the call. */
+  /** A check of unsaved settings. Their credentials file may exist only during the call. */
   @FunctionalInterface
   public interface Trial<T, E extends Exception> {
     T run(StoreAndKeySettings settings) throws IOException, E;
   }
 
   /**
-   * Given settings win over the environment, and both over the saved ones. Temporary credentials
+   * Merges the settings. Given settings win over the environment, and both over the saved ones. Temporary credentials
    * are not taken.
    *
-   * @param saved has the given settings already
+   * @param saved the saved settings, with the given ones already applied
+ * @throws ConfigException if the merged settings are invalid, or {@code s3.*} lacks a bucket
    */
   public static StoreChange of(
       Map<String, String> saved,
@@ -64,8 +65,7 @@ public record StoreChange(
         .forEach(
             (setting, names) ->
                 names.stream()
-                    .filter(isSet)
-                    .filter(any -> !given.containsKey(setting))
+                    .filter(name -> isSet.test(name) && !given.containsKey(setting))
                     .findFirst()
                     .ifPresent(
                         name -> {
@@ -122,9 +122,11 @@ public record StoreChange(
 
   /** Tells the user which variables were saved in this directory. */
   public Optional<String> notice(Path directory) {
-    return Optional.of(
-            "Saved %s in private files in %s.".formatted(String.join(", ", variables), directory))
-        .filter(any -> !variables.isEmpty());
+    if (variables.isEmpty()) {
+return Optional.empty();
+}
+return Optional.of("Saved %s in private files in %s.".formatted(String.join(", ", variables), directory))
+        ;
   }
 
   /** Leaves out the credentials. */

@@ -50,7 +50,9 @@ public record SystemServices(MachineLayout layout) {
             ShellWord.quoted(settings.path().toString()));
   }
 
-  /** Returns when the roles have stopped. Does nothing without systemd. */
+  /** Returns when the roles have stopped. Does nothing without systemd. 
+ * @throws CommandFailure with {@code FAILED} if systemctl fails
+ */
   public void stop(List<SettingsFile> roles)
       throws IOException, InterruptedException, CommandFailure {
     if (canStart()) {
@@ -61,7 +63,9 @@ public record SystemServices(MachineLayout layout) {
     }
   }
 
-  /** Starts a role now and at every boot, and does not wait for it. */
+  /** Starts a role now and at every boot, and does not wait for it. 
+ * @throws CommandFailure with {@code FAILED} if systemctl fails
+ */
   public void restartInBackground(SettingsFile settings)
       throws IOException, InterruptedException, CommandFailure {
     require("--no-block", "restart", enable(settings));
@@ -71,18 +75,20 @@ public record SystemServices(MachineLayout layout) {
    * Starts a role now and at every boot, and returns when its unit is ready.
    *
    * @param verb {@code start}, or {@code restart} for changed settings
+ * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time
    */
   public void run(String verb, SettingsFile settings)
       throws IOException, InterruptedException, CommandFailure {
     run(verb, settings, () -> true);
   }
 
-  /** The same with a further condition, because an agent can be ready before it has joined. */
+  /** Starts a role, and waits for both its unit and {@code readiness}, because an agent's unit can be ready before the agent has joined.
+ * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time */
   public void run(String verb, SettingsFile settings, Readiness readiness)
       throws IOException, InterruptedException, CommandFailure {
     String service = enable(settings);
     Retries retries = new Retries(Backoff.REQUEST, TIMEOUT);
-    // It also fails when only its own wait is over, so the unit's state decides.
+    // The exit code is ignored, because systemctl also fails when it merely times out.
     boolean unused = systemctl(verb, service);
     while (true) {
       String state = property(service, "SubState");
@@ -142,11 +148,11 @@ public record SystemServices(MachineLayout layout) {
   }
 
   /**
-   * Writes additions to the units, which can otherwise write only below the package's directory.
+   * Writes a systemd drop-in for the role's unit, which can otherwise write only below the package's directory.
    */
   void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
     List<String> needed = quoted("", settings.directories());
-    // With the minus, the coordinator starts although the drive for its backups is away.
+    // The prefix "-" lets the coordinator start although its backup drive is not mounted.
     List<String> writable =
         Stream.concat(
                 needed.stream(), quoted("-", settings.backupDirectory().stream().toList()).stream())

@@ -33,7 +33,8 @@ public record TrialAccess(TrialLayout trial) {
   private static final String MARK = "mark";
   private static final int MAX_MARK_BYTES = 256;
 
-  /** Refuses the directory of another user. */
+  /** Checks that the trial's directory belongs to this user.
+ * @throws IOException if another user owns it, or root has left unwritable Kafka files there */
   public void requireOwner() throws IOException {
     Path directory = trial.root();
     if ((isForeign(directory) && !isOfRoot(directory))
@@ -56,7 +57,7 @@ public record TrialAccess(TrialLayout trial) {
         && !(Files.isWritable(parent) && Directories.isOwn(directory, parent));
   }
 
-  /** A backup or a restore that root ran may have been killed. Kafka would not name the file. */
+  /** Refuses unwritable files of root, which a killed backup or restore may have left. Kafka's own error would not name the file. */
   private static void requireWritable(Path file) throws IOException {
     // Kafka makes some of its own files read-only.
     if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
@@ -77,8 +78,9 @@ public record TrialAccess(TrialLayout trial) {
 
   /**
    * Refuses a directory that the user did not name, unless it is new or has the user's mark. A
-   * checkout or an archive can bring a {@code .sealift} along, whose files then belong to the user.
-   */
+   * checkout or an archive can bring a {@code .sealift} along, whose files then belong to the user. 
+ * @throws CommandFailure with {@code USAGE} if the directory is not trusted
+ */
   public void requireMarkedOrNew(Map<String, String> environment)
       throws IOException, CommandFailure {
     trial.requireCurrentFormat();
@@ -136,7 +138,7 @@ public record TrialAccess(TrialLayout trial) {
   }
 
   /**
-   * Stores are mounted before the first start or a restore, and contain no address and no usable
+   * Whether the tree contains only stores, which are harmless. They are mounted before the first start or a restore, and contain no address and no usable
    * key. They must contain no link, because an agent writes and deletes there.
    */
   private boolean hasOnlyStores(Path file) throws IOException {
@@ -188,7 +190,7 @@ public record TrialAccess(TrialLayout trial) {
     }
   }
 
-  /** Root is trusted. */
+  /** Whether the file belongs to neither root nor the owner of the trial's directory. */
   private boolean isPlanted(Path file) throws IOException {
     try {
       return !isOfRoot(file)
@@ -198,7 +200,7 @@ public record TrialAccess(TrialLayout trial) {
     }
   }
 
-  /** Follows no link. */
+  /** Lists a directory. The list is empty for a symbolic link. */
   private static List<Path> entries(Path directory) throws IOException {
     return Files.isSymbolicLink(directory) ? List.of() : Directories.list(directory);
   }

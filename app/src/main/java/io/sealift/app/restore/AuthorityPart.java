@@ -6,7 +6,7 @@ import io.sealift.app.restore.part.RestoreRun;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The online authority of a coordinator, where no {@link SettingsPart} has it. */
+/** Restores a coordinator's certificate authority, if no {@link SettingsPart} covers its directory. */
 record AuthorityPart(Path directory) implements Part {
   @Override
   public String name() {

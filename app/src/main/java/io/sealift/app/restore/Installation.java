@@ -32,8 +32,7 @@ import java.util.stream.Collectors;
 /**
  * The roles that run on this machine.
  *
- * @param sites the package's, that of a directory, or those of a trial. They tell the other parts,
- *     so a restore begins with them
+ * @param sites the package's site, the site in a directory, or the sites of a trial. Their settings locate the other parts, so they are restored first
  * @param files the configuration files that the user has named. Without sites and files, the
  *     environment has the settings, as in a container
  */
@@ -43,7 +42,7 @@ record Installation(
     List<Path> files,
     Map<String, String> environment,
     KafkaOptions options) {
-  /** The roles of a trial read nothing from the environment. */
+  /** Describes a trial cluster. Its roles ignore environment variables. */
   static Installation ofTrial(
       TrialLayout trial, Collection<RegionId> regions, KafkaOptions options) {
     List<SettingsPart> sites =
@@ -179,7 +178,7 @@ record Installation(
     return steps;
   }
 
-  /** Has placeholders only for values that the settings do not know. */
+  /** Returns the arguments of {@code sealift login}, with placeholders for unknown values. */
   private static String loginArguments(CoordinatorSettings coordinator) {
     Optional<String> authorities =
         coordinator

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Leads to the Kafka that holds the journal. If this machine has the broker, a restore uses its
+ * Connects a restore to the Kafka that holds the journal. If this machine has the broker, a restore uses its
  * rights, and runs it in this process while it is stopped.
  *
  * @param broker the settings of this machine's broker
@@ -36,7 +36,7 @@ record JournalKafka(
     }
   }
 
-  /** With {@code replace}, a stopped broker's files are set aside first. */
+  /** Connects to Kafka. With {@code replace}, a stopped broker's files are set aside first. */
   Connection open(boolean replace) throws IOException, CommandFailure {
 
     KafkaSettings settings = options.over(coordinator, broker.map(BrokerConfig::certificate));
@@ -53,7 +53,7 @@ record JournalKafka(
     return new Connection(settings, () -> {});
   }
 
-  /** The broker runs in this process, so only its host can be wrong. */
+  /** Checks that the configured host reaches the broker that this process has just started. */
   private static Connection reachable(Connection own) throws IOException {
     String servers = own.settings().bootstrapServers();
     try {

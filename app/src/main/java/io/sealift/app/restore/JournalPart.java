@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The journal, and the coordinator's secrets that belong to it. */
+/** Restores the journal, and the coordinator's secrets that belong to it. */
 record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) implements Part {
   private static final String NAME = HeadOfficeBackup.PART;
   private static final String SECRETS = HeadOfficeBackup.SECRETS;
@@ -73,7 +73,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
         throw CommandFailure.refused(
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      // If the saved topic itself reads as empty, its file is cut. It takes no new records.
+      // If the backed-up topic now reads as empty, its file is truncated and takes no records.
       if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
         recreate(journal, records.summary());
       }
@@ -82,7 +82,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
       // If the restore fails from here on, coordinators and backups refuse the journal.
       JournalMark.open(files.journalMark())
           .saw(Collections.max(List.of(seen, records.summary().generation())).next());
-      // Before the journal, because a repeated restore would keep the journal and lack its key.
+      // Write the key first, because a repeated restore keeps an intact journal and adds no key.
       Account.StoredAccessKey key = newAdministratorKey();
       try {
         records.writeTo(journal, seen(), key, run.now());
@@ -103,8 +103,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
     }
   }
 
-  /**
-   * Added regions get access to a new Kafka only after the confirmation, and removed ones never.
+  /** Recreates the topics. Configured regions get access at once, added regions after the restore is confirmed, and removed regions never.
    */
   private void recreate(JournalTopic journal, JournalSummary saved)
       throws IOException, InterruptedException {
@@ -148,7 +147,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
   private void keep(JournalSummary present, BackupContents contents, RestoreRun run)
       throws IOException {
     restoreBackups(run, false);
-    // A line that was removed on purpose must not come back.
+    // Restore only missing secrets, so that a key that was removed on purpose stays removed.
     if (secrets().isEmpty()) {
       restoreSecrets(contents, run);
     }
@@ -175,13 +174,11 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
             + " --replace-journal");
   }
 
-  /**
-   * A start without a data directory creates files that the journal does not know. Their secrets
-   * stay as last lines.
+  /** Puts the backup's secrets first in the file. The present secrets stay as last lines: a start without a data directory created them, so they do not open the journal.
    */
   private void replaceSecrets(BackupContents contents, RestoreRun run) throws IOException {
     Directories.createMissingPrivate(files.directory());
-    // First, because a repeated restore would find the right secrets and stop.
+    // Restore this key first, because a repeated restore stops if it finds the right secrets.
     restoreAdministrator(contents, run);
     List<String> all =
         Stream.concat(HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
@@ -213,7 +210,7 @@ record JournalPart(CoordinatorFiles files, short replicas, JournalKafka kafka) i
         : List.of();
   }
 
-  /** The first line stays the first, because other coordinators may have only that one. */
+  /** Appends the backup's secrets to the file. The present first key stays first, because other coordinators may have only that key. */
   private void restoreSecrets(BackupContents contents, RestoreRun run) throws IOException {
     List<String> present = secrets();
     List<String> all =

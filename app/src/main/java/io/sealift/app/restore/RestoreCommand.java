@@ -107,7 +107,7 @@ public final class RestoreCommand extends Subcommand {
     }
   }
 
-  /** Comes before the journal's restore, which connects to Kafka by the server's host. */
+  /** Applies {@code --host}. Must run before the journal's restore, which connects to that host. */
   private void move(Installation installation, String host)
       throws IOException, InterruptedException, CommandFailure {
     Optional<MachineLayout> site =

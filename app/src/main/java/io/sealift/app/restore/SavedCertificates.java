@@ -34,7 +34,7 @@ record SavedCertificates(Path directory) {
   private static final String AUTHORITIES =
       PREFIX + CertificateDirectory.AUTHORITY + "/" + RoleCertificate.AUTHORITIES;
 
-  /** Enough for the processes to start. They then renew their certificates as usual. */
+  /** The lifetime of reissued certificates: enough to start the processes, which then renew them. */
   private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
 
   /**
@@ -141,7 +141,7 @@ record SavedCertificates(Path directory) {
     return saved;
   }
 
-  /** Looks at all roles, because a site has no directory of the authority. */
+  /** Collects the authorities that any role trusts, because a site has no authority directory. */
   private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
     Set<X509Certificate> trusted = new HashSet<>();
     for (String name : saved.files().keySet()) {

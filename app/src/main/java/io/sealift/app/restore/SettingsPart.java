@@ -69,7 +69,7 @@ record SettingsPart(MachineLayout layout, String name) implements Part {
     }
   }
 
-  /** No service knows the paths of a trial. */
+  /** Whether the site may be restored to another directory. Only a trial may, as it has no services. */
   private boolean canMove() {
     return name.startsWith(SavedFiles.OF_TRIAL);
   }
@@ -78,7 +78,7 @@ record SettingsPart(MachineLayout layout, String name) implements Part {
     return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
   }
 
-  /** All machines have the same authorities, and may have the same S3 credentials. */
+  /** Returns hashes of the files that identify a machine. Authorities and S3 credentials are left out, because machines share them. */
   private List<String> marks(BackupContents contents) {
     return contents.files().keySet().stream()
         .filter(

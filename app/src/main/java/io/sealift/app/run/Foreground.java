@@ -47,7 +47,7 @@ public final class Foreground {
     run(service, new CompletableFuture<>(), err);
   }
 
-  /** The same. If the service cannot continue, prints the reason and ends with exit code 1. */
+  /** Runs the service until a signal arrives. If {@code failure} completes first, prints its reason and exits with code 1. */
   static void run(AutoCloseable service, CompletionStage<String> failure, PrintWriter err) {
     AtomicInteger exitCode = new AtomicInteger();
     Runtime.getRuntime()

@@ -39,9 +39,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The key ring of a region, with its passwords.
+ * Restores the key ring of a region, with its passwords.
  *
- * @param store tells the cluster, unless there is a bucket
+ * @param store the store's directory, which identifies the cluster; unused if there is a bucket
  */
 public record KeyRingPart(
     RegionId region, KeySettings keys, Path store, Optional<BucketSettings> bucket)
@@ -126,7 +126,7 @@ public record KeyRingPart(
   }
 
   /**
-   * Returns the store's cluster, if it tells. A store that is damaged or hangs must not prevent the
+   * Returns the store's cluster, if its marker names one. A store that is damaged or hangs must not prevent the
    * restore of its keys.
    */
   public Set<String> cluster() throws IOException, InterruptedException {
@@ -145,7 +145,7 @@ public record KeyRingPart(
     }
   }
 
-  /** Images in the store may be newer than the chosen backup. So the newest one adds its keys. */
+  /** Merges the keys of the chosen and the newest backup into the ring, because the store may contain images that are newer than the chosen backup. */
   @Override
   public void restore(RestoreRun run) throws IOException, InterruptedException, CommandFailure {
     String saved = run.chosen().part(name()).text(SavedKeyRings.CLUSTER);
@@ -170,20 +170,22 @@ public record KeyRingPart(
                   : "the backup has nothing that it lacks; sealift status shows whether it is"
                       + " outdated");
     }
-    // With its journal, the coordinator has got this key back, or has kept a successor of it.
+    // The journal's restore has given the coordinator this recovery key, or kept a successor.
     if (run.report().needsConfirmation()) {
       PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
     }
   }
 
-  /** Takes the keys that a join line has brought. New data then gets new key versions. */
+  /** Merges the key ring that a join has delivered. New data then gets new key versions.
+ * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
+ * @throws IOException if the ring belongs to another region */
   public void takeOver(BackupContents ring, Consumer<String> changes)
       throws IOException, CommandFailure {
     boolean unused = merge(List.of(ring), true, changes);
   }
 
   /**
-   * Returns whether the ring has changed.
+   * Merges backed-up rings into the region's key ring, and returns whether it has changed.
    *
    * @param rings the newest first, because it knows which keys were destroyed. The last one decides
    *     which ring is restored

@@ -6,7 +6,7 @@ import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import io.sealift.protocol.message.ForeignText;
 
-/** Writes the log as JSON in which no text from others steers the terminal that shows it. */
+/** Writes the log as JSON with control characters escaped, to prevent terminal escape injection. */
 public final class PrintableJsonEncoder extends JsonEncoder {
   @Override
   public byte[] encode(ILoggingEvent event) {

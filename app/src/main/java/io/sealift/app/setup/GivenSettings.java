@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** The settings that a command changes at a site, by name. An empty value removes a setting. */
 public record GivenSettings(Map<String, String> values) {
-  /** The certificates depend on these. */
+  /** The settings that {@code --set} cannot change, because the certificates depend on them. */
   private static final Set<String> FIXED =
       Set.of(
           SettingsFile.REGION,
@@ -26,7 +26,9 @@ public record GivenSettings(Map<String, String> values) {
     return values.containsKey(name);
   }
 
-  /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. */
+  /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. 
+ * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting, or if two settings share a port or a directory
+ */
   public void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
     if ("".equals(values.get(StoreAndKeySettings.URL))) {
       files.forEach(file -> StoreAndKeySettings.OF_BUCKET.forEach(file::remove));

@@ -48,7 +48,9 @@ public final class HostOptions {
     return hosts;
   }
 
-  /** Checks a host of the named role, and returns it in the form that certificates have. */
+  /** Checks a host of the named role, and returns it in the form that certificates have. 
+ * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
+ */
   public static String host(String text, String name) throws CommandFailure {
     String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
     if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
@@ -56,7 +58,7 @@ public final class HostOptions {
     }
     if (LONG_ADDRESS.matcher(host).matches()) {
       try {
-        // The form in certificates. An address with a colon needs no lookup.
+        // Normalizes the IPv6 literal as certificates have it. This causes no DNS lookup.
         return InetAddress.getByName(host).getHostAddress();
       } catch (UnknownHostException e) {
         throw notAHost(host, name);
@@ -65,7 +67,9 @@ public final class HostOptions {
     throw notAHost(host, name);
   }
 
-  /** Checks the host of a server. Its own roles work without the name, so DNS may follow later. */
+  /** Checks the host of a server. Its own roles work without the name, so DNS may follow later. 
+ * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
+ */
   public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
     String host = host(text, "this machine");
     InetSocketAddress found = new InetSocketAddress(host, 0);

@@ -107,7 +107,7 @@ record JoinClient(
     return new JoinClient(server, authorities, token, key, Optional.of(wanted));
   }
 
-  /** Uses the token too. Empty if it has no access key for this user. */
+  /** Redeems the token, and returns the id of the access key that it grants this user, if any. */
   Optional<String> accessKeyId() throws IOException, InterruptedException {
     return server.call(SiteApi.JOIN, request()).accessKeyId();
   }
@@ -117,7 +117,7 @@ record JoinClient(
     return server.call(SiteApi.GET_JOIN_STATUS, request());
   }
 
-  /** Uses the token. Can be repeated with the same key. */
+  /** Redeems the token for the agent's certificate. Idempotent for the same key. */
   TlsCertificate certificate() throws IOException, InterruptedException {
     return new TlsCertificate(
         Pem.certificates(
@@ -129,7 +129,7 @@ record JoinClient(
     return server.call(SiteApi.GET_AUTHORITY).recoveryKeys();
   }
 
-  /** Uses the token too, and opens the key ring that waits for this machine. */
+  /** Redeems the token, and decrypts the key ring that the server keeps for this machine. */
   BackupContents keyRing(RecoveryKey lineKey)
       throws IOException, InterruptedException, CommandFailure {
     SiteApi.JoinedJson joined = server.call(SiteApi.JOIN, request());

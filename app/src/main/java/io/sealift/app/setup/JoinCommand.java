@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
           + " stays here.",
       "It also saves a login for you, which can pull the region's images."
     })
-@SuppressWarnings("try") // A scope of a user only has to be open.
+@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
 public final class JoinCommand extends Subcommand {
   private static final int MAX_TOKEN_BYTES = 1024;
   private static final int ID_CHARACTERS = 6;
@@ -96,7 +96,7 @@ public final class JoinCommand extends Subcommand {
 
   @Mixin private SetupOptions options = new SetupOptions();
 
-  /** Opens the key ring that the join line brings, if it brings one. */
+  /** The key in the join token that decrypts the region's key ring, if the token has one. */
   private Optional<RecoveryKey> lineKey = Optional.empty();
 
   private record Joined(
@@ -132,7 +132,7 @@ public final class JoinCommand extends Subcommand {
     }
   }
 
-  /** Needs no token, because the site keeps its certificate, and knows the cluster's authority. */
+  /** Points a joined site to the server's new address. Its certificate replaces the token. */
   private void follow(MachineLayout layout, URI server)
       throws IOException, InterruptedException, CommandFailure {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);

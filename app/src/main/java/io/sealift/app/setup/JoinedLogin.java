@@ -46,7 +46,7 @@ record JoinedLogin(
   private static final int NAME_CHARACTERS = 12;
   private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Changes nothing. Refuses a directory that another user, such as the agent's, could change. */
+  /** Locates the login's files, and writes nothing. Refuses a directory that another user, such as the agent's, could change. */
   static JoinedLogin of(
       Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)
       throws IOException, CommandFailure {

@@ -22,7 +22,7 @@ record RecoveryPin(PinnedRecoveryKey pin, Optional<RecoveryKeys> offered, boolea
         PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING))), offered, force);
   }
 
-  /** Refuses another key, because its owner would get this site's key ring. Changes nothing. */
+  /** Refuses a recovery key that the pin does not admit, because its owner would get this site's key ring. Changes nothing. */
   RecoveryPin checked() throws IOException, CommandFailure {
     if (!force && offered.isPresent() && !pin.admits(offered.get())) {
       throw CommandFailure.refused(

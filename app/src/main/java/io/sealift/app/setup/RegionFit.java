@@ -76,7 +76,7 @@ record RegionFit(SettingsFile agent, JoinStatusJson status, boolean force, boole
     }
   }
 
-  /** Refuses a wrong store if either side is a bucket, which cannot be mounted. */
+  /** Refuses the wrong store with advice for S3, if this machine or the region uses a bucket. */
   private void requireNoBucket(Path directory) throws IOException, CommandFailure {
     String url = agent.get(StoreAndKeySettings.URL);
     if (!mayBeLost()

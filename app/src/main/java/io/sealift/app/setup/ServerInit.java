@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
       "It creates the cluster's authority, starts the services, logs you in, and prints the"
           + " recovery key. It can be repeated."
     })
-@SuppressWarnings("try") // A scope of a user only has to be open.
+@SuppressWarnings("try") // The try blocks never refer to their ActingUser.Scope.
 public final class ServerInit extends Subcommand {
 
   @Option(
@@ -168,7 +168,7 @@ public final class ServerInit extends Subcommand {
     if (newAuthority) {
       printout.line("The authority is new. Join each other site again, with --force.");
     }
-    // Last, so that no failure comes between the key and its only output.
+    // Create the recovery key last, so that no failure can prevent its only printout.
     Optional<String> recoveryKey;
     try (ActingUser.Scope owner = server.layout().actAsServices()) {
       recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);

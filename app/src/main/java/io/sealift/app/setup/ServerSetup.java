@@ -77,7 +77,9 @@ public record ServerSetup(
     return List.of(kafka, coordinator, agent);
   }
 
-  /** Applies the settings, and the addresses that follow from their ports. Saves nothing. */
+  /** Applies the settings, and the addresses that follow from their ports. Saves nothing. 
+ * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
+ */
   public void apply(GivenSettings given) throws IOException, CommandFailure {
     given.applyTo(roles());
     derive(given, coordinator, AuthoritySettings.JOIN_URL.name(), url(), API_PORT);
@@ -88,7 +90,7 @@ public record ServerSetup(
     keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
   }
 
-  /** This machine may be unable to reach its public name, so only other sites use that name. */
+  /** Points this machine's roles to the broker's local port, because the machine may be unable to reach its own public name. */
   private void keepKafkaLocal(boolean tellsSites) throws IOException {
     if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
       if (Loopback.isLoopback(host)) {
@@ -124,7 +126,7 @@ public record ServerSetup(
         agent.isNew()
             ? new SettingsFile(Role.COORDINATOR, layout).get(REGIONS)
             : agent.get(SettingsFile.REGION);
-    return Optional.of(region).filter(name -> name.matches(IdFormat.NAME)).map(RegionId::new);
+    return region.matches(IdFormat.NAME) ? Optional.of(new RegionId(region)) : Optional.empty();
   }
 
   /** The server with the host that its settings have now. */
@@ -136,8 +138,9 @@ public record ServerSetup(
    * Gives the server this host, if it has another one. Its services stop, so that an interrupted
    * command never leaves them running with the old one.
    *
-   * @return lines that say what the user must do next; none without a change
-   */
+   * @return lines that say what the user must do next; none without a change 
+ * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does not reach the running broker
+ */
   public List<String> move(RegionId region, String program)
       throws IOException, InterruptedException, CommandFailure {
     String old = asSaved().host();
@@ -147,7 +150,7 @@ public record ServerSetup(
     requireAuthority();
     // A broker for this machine alone does not listen at the new address yet.
     boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
-    // Any other address may be that of a router which forwards only from the outside.
+    // Refuse only loopback hosts. Others may belong to a router without hairpin NAT.
     if (isSilent && Loopback.isLoopback(host)) {
       throw CommandFailure.refused(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
@@ -189,7 +192,7 @@ public record ServerSetup(
     }
   }
 
-  /** Keeps an address of another machine, such as a proxy. */
+  /** Replaces the old host in a setting. The address of another machine, such as a proxy, stays. */
   private void replaceHost(SettingsFile file, String name, String old) throws IOException {
     String pattern = "(^|//)" + Pattern.quote(Endpoint.inUrl(old)) + "(?=:|$)";
     if (!file.get(name).isEmpty() && !file.get(name).equals(localBroker())) {
@@ -232,7 +235,7 @@ public record ServerSetup(
   }
 
   /**
-   * Draws a recovery key, and saves only its public half. The caller must show it at once.
+   * Generates a recovery key, and saves only its public half. The caller must show it at once.
    *
    * @param replace whether to give up a present key. Otherwise the result is empty if this machine
    *     has ever had one, because its sites would refuse a new one
@@ -258,7 +261,9 @@ public record ServerSetup(
     printout.line("");
   }
 
-  /** Refuses a site whose authority is lost: a new one would lock all other sites out. */
+  /** Refuses a site whose authority is lost: a new one would lock all other sites out. 
+ * @throws CommandFailure with {@code REFUSED} if the site has settings but no authority
+ */
   public void requireAuthority() throws IOException, CommandFailure {
     if (!certificates().hasAuthority() && !roles().stream().allMatch(SettingsFile::isNew)) {
       throw CommandFailure.refused(
@@ -291,7 +296,7 @@ public record ServerSetup(
       String holder = name.equals(MachineLayout.AGENT) ? agentName : name;
       Set<String> hosts =
           new TreeSet<>(Principals.hosts(holder, servers.contains(name) ? host : holder));
-      // Sites and users need no change while an earlier name still leads here.
+      // Keep the earlier host names, so that clients that still use them need no change.
       if (servers.contains(name) && certificates.role(name).isPresent()) {
         hosts.addAll(certificates.role(name).hosts());
       }

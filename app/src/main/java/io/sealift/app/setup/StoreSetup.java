@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) {
   /**
    * Adds the AWS variables of the environment to the agent's settings, which have the options
-   * already. Saves nothing.
-   */
+   * already. Saves nothing. 
+ * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not use the credentials
+ */
   public static StoreSetup of(
       MachineLayout layout,
       SettingsFile agent,
@@ -62,7 +63,9 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
     }
   }
 
-  /** Tries the servers for this many agents, and then runs the command's own checks. */
+  /** Tests the bucket and Vault for this many agents, and then runs the command's own checks.
+ * @throws IOException if a server is unusable, or the change would leave the region's store behind
+ * @throws CommandFailure with {@code USAGE} if the settings are invalid */
   public <T> T check(int agents, StoreChange.Trial<T, CommandFailure> more)
       throws IOException, CommandFailure {
     try {

@@ -15,7 +15,7 @@ import picocli.CommandLine;
 
 /** Runs commands in this process as a user would type them, and prints them. */
 final class ClientLine {
-  /** The story needs neither the ids that scripts take, nor the cluster's address at each step. */
+  /** Matches the output lines that the demo hides: bare ids, the cluster's address and empty lines. */
   private static final Pattern DETAIL = Pattern.compile("(m|key)-[a-z0-9]+|Cluster http.*|");
 
   private final Function<Map<String, String>, CommandLine> commands;

@@ -74,7 +74,7 @@ final class ClusterStart {
       boolean complete = false;
       try {
         login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
-        awaitRegions(cluster, login.map(any -> environment), program, err);
+        awaitRegions(cluster, login.isPresent() ? Optional.of(environment) : Optional.empty(), program, err);
         cluster.sync();
         complete = true;
         return cluster;
@@ -89,7 +89,7 @@ final class ClusterStart {
     }
   }
 
-  /** Saves the sites for the user with this environment, if there is one. */
+  /** Waits for all agents, and warns of unknown stores. With a user's environment, also saves the sites' addresses for that user. */
   private static void awaitRegions(
       TrialCluster cluster,
       Optional<Map<String, String>> user,

@@ -81,7 +81,7 @@ public final class DemoCommand extends Subcommand {
     PrintWriter story = printout.asJson() ? err() : spec().commandLine().getOut();
     Path root;
     Optional<TrialCluster> kept;
-    // First, because it may refuse the file, and a cluster takes long to start.
+    // Inspect the user's image first, because it may be refused and a cluster starts slowly.
     try (InspectedFiles own = ownImage()) {
       root = directory == null ? Files.createTempDirectory("sealift-demo") : directory;
       kept = demonstrate(root, own.files(), story);
@@ -105,7 +105,7 @@ public final class DemoCommand extends Subcommand {
     story.flush();
   }
 
-  /** Has no disks without {@code --image}. */
+  /** Inspects the file of {@code --image}. Without that option, the result has no disks. */
   private InspectedFiles ownImage() throws IOException, InterruptedException, CommandFailure {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     return InspectedFiles.open(
@@ -119,7 +119,7 @@ public final class DemoCommand extends Subcommand {
         Optional.empty());
   }
 
-  /** Returns the cluster if it keeps running; otherwise it deletes a temporary directory. */
+  /** Starts a cluster and runs the demo. Returns the cluster with {@code --keep}. Otherwise stops it, and deletes its directory if that is temporary. */
   private Optional<TrialCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     boolean left = false;
@@ -178,7 +178,7 @@ public final class DemoCommand extends Subcommand {
 
   private Map<String, String> clientEnvironment(TrialCluster cluster) {
     Map<String, String> client = new HashMap<>(environment());
-    // Without these, the commands save no sites among the user's logins.
+    // Without a home directory, the commands save nothing among the user's logins.
     client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
     client.remove(ClientSettings.DIRECTORY);
     client.remove(ClientSettings.LOGIN);

@@ -6,9 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/**
- * A raw disk image like a real one, the same at every call: random data, text, and holes of all
- * sizes.
+/** Generates a realistic, deterministic raw disk image: random data, text, and holes of all sizes.
  */
 final class DemoImage {
   private static final int STRETCH_BYTES = 1 << 20;
@@ -22,7 +20,7 @@ final class DemoImage {
   private DemoImage() {}
 
   /**
-   * Writes the image: of ten stretches of 1 MiB about four are random, two are text, and four are
+   * Writes the image: of ten chunks of 1 MiB about four are random, two are text, and four are
    * holes.
    */
   static void write(Path file, long sizeBytes) throws IOException {

@@ -33,7 +33,7 @@ final class DemoStory {
   private final List<RawDisk> disks;
   private final List<Export> exports = new ArrayList<>();
 
-  /** {@code disks} are those of version 1. The story follows the first one. */
+  /** Creates the demo for the disks of version 1. It changes and compares only the first disk. */
   DemoStory(ClientLine line, Path work, PrintWriter story, List<RawDisk> disks) {
     this.disks = List.copyOf(disks);
     this.line = line;
@@ -57,7 +57,7 @@ final class DemoStory {
     }
   }
 
-  /** Tells the story with a disk, which it never changes. The user may have stated its format. */
+  /** Runs all steps with an image file, which stays unchanged. The format is the user's, if given. */
   Outcome play(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
     RawDisk first = disks.get(0);

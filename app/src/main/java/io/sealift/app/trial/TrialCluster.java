@@ -116,6 +116,8 @@ public final class TrialCluster implements AutoCloseable {
    * @param environment has the AWS variables for a new bucket
    * @param onLocked runs once the directory is private and locked, so a log may be opened there
    * @param notices receives lines for the user, at the start or later; on any thread
+ * @throws IOException if the directory is another user's or in use, or a role cannot start
+ * @throws CommandFailure with {@code USAGE} for invalid settings, or {@code REFUSED} if the authority is lost
    */
   public static TrialCluster start(
       TrialSettings settings,
@@ -126,7 +128,7 @@ public final class TrialCluster implements AutoCloseable {
     return new TrialCluster(settings, environment, onLocked, notices);
   }
 
-  /** A new directory is locked last, so that a mistake in the options leaves nothing behind. */
+  /** Locks the directory and prepares the sites' settings. A new directory is locked last, so that a mistake in the options leaves no files behind. */
   private TrialSites lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
     TrialLayout layout = settings.layout();
@@ -145,7 +147,9 @@ public final class TrialCluster implements AutoCloseable {
     return new TrialSites(settings, environment);
   }
 
-  /** Returns when every region has its agents, except the {@link #stoppedRegions}. */
+  /** Returns when every region has its agents, except the {@link #stoppedRegions}. 
+ * @throws CommandFailure with {@code FAILED} if agents are still missing after a minute
+ */
   public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
     for (Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
         !retries.isOver();
@@ -222,7 +226,7 @@ public final class TrialCluster implements AutoCloseable {
     return coordinator.administratorKey();
   }
 
-  /** Empty if the cluster has one. */
+  /** Creates the recovery key, or returns empty if the cluster already has one. */
   Optional<RecoveryKey> createRecoveryKey() throws IOException {
     return sites.server().createRecoveryKey(false);
   }
@@ -253,7 +257,7 @@ public final class TrialCluster implements AutoCloseable {
     parts.push(
         () ->
             AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
-    // Closed before the agents, so that none starts after them.
+    // The waiting regions close before the agents, so that no agent starts during the shutdown.
     parts.push(waiting);
     try {
       AllAtOnce.run(starts);

@@ -36,7 +36,7 @@ final class TrialLogin {
     this.notices = notices;
   }
 
-  /** From now on, commands wait for the start, and do not go to the previous cluster. */
+  /** Saves the trial as the current context, so that commands wait for its start instead of using the previous cluster. */
   void begin() {
     save(Map.of());
     if (context.isEmpty()) {

@@ -130,7 +130,7 @@ final class TrialSites {
     }
   }
 
-  /** {@code up} has checked that the user allows clear text. */
+  /** Lets a new role connect to an external Kafka without TLS. {@code up} has checked that the user allows this. */
   private static void useOutsideKafka(SettingsFile role) {
     if (role.isNew()) {
       role.set("kafka.client.security.protocol", "PLAINTEXT");
@@ -188,7 +188,7 @@ final class TrialSites {
                 .formatted(bucket.get().get(0)));
       }
     }
-    // Without changes, the other regions start while this one's servers are down.
+    // Check only changed settings, so that an S3 or Vault outage does not block other regions.
     if (!given.isEmpty()) {
       store.check(settings.agentsPerRegion(), any -> true);
     }

@@ -86,7 +86,7 @@ public final class UpCommand extends Subcommand {
 
   @Mixin private UpStoreOptions stores = new UpStoreOptions();
 
-  /** Scripts wait for a line that starts with the first field. */
+  /** The JSON output of a started cluster. {@code ready} must stay first: scripts wait for it. */
   private record Ready(
       boolean ready,
       String endpoint,

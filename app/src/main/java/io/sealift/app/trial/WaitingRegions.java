@@ -35,7 +35,7 @@ final class WaitingRegions implements AutoCloseable {
   record Start(RegionId region, StoreAndKeySettings settings, List<Runnable> agents) {}
 
   /**
-   * Starts no thread yet.
+   * Creates an empty set of waiting regions.
    *
    * @param notices receives a line when a wait begins, ends, or gets another reason
    * @param failures receives a region and the reason if waiting does not help
@@ -81,7 +81,8 @@ final class WaitingRegions implements AutoCloseable {
         "region %s has no agent yet: %s; trying again".formatted(start.region(), problem));
   }
 
-  /** Throws if the settings do not allow the region's number of agents. */
+  /** Describes a failure of the region's S3 server or Vault, which a retry may overcome.
+ * @throws IOException if the settings do not allow the region's number of agents */
   private static Optional<String> serverProblem(Start start) throws IOException {
     try {
       start.settings().check(start.region(), start.agents().size());
@@ -110,7 +111,7 @@ final class WaitingRegions implements AutoCloseable {
       if (!threads.isShutdown()) {
         notices.accept(
             "the servers of region %s work; starting its agents".formatted(start.region()));
-        // On this thread, so that close() interrupts them.
+        // Start the agents on this thread, so that close() can interrupt their start.
         start.agents().forEach(Runnable::run);
       }
     } catch (InterruptedException e) {

@@ -54,7 +54,7 @@ public record FoundObject(Record answer, String id, String region, String name, 
     return type.cast(answer);
   }
 
-  /** Present if an image's region is behind, or its version is withdrawn. */
+  /** Returns a warning for the user if the image's region lacks the latest version, or the image's version is withdrawn. */
   public Optional<String> notice() {
     return answer instanceof ImageFound found ? found.notice() : Optional.empty();
   }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The labels of a new image beside its name. */
+/** The options for a new image's description, resource group and tags. */
 public final class LabelOptions {
   @Option(names = "--description", paramLabel = "TEXT", description = "Description of the image.")
   private @Nullable String description;

@@ -83,13 +83,17 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
-  /** Returns a whole id as it is, without a request. */
+  /** Resolves a name or an id prefix to an id. A full id without a region needs no request. 
+ * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several do
+ */
   public String id(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return kind.isWholeId(given) && region.isEmpty() ? given : find(kind, given, region).id();
   }
 
-  /** Only an image that was found by its name comes with its copies and a notice. */
+  /** Looks up an image. The result includes its copies and a notice only if it was found by name. 
+ * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several do
+ */
   public ImageFound image(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return find(Kind.IMAGE, given, region).as(ImageFound.class);
@@ -125,6 +129,9 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
+/** Looks up an object by its id, id prefix or name.
+ * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+ */
   public FoundObject find(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return find(kind, given, region, ObjectFinder::likeliest);
@@ -155,10 +162,9 @@ public record ObjectFinder(ApiClient client) {
     return found.get(0);
   }
 
-  /**
-   * Refuses a name that is also the beginning of an id. A key with few rights could choose such a
-   * name, and so change the meaning of its owner's commands.
-   */
+  /** Refuses a name that is also the prefix of an id. A restricted access key could create such a name, and so redirect its owner's commands to another object. 
+ * @throws CommandFailure with {@code USAGE} if an id starts with the name
+ */
   public void requireNoIdBeginsWith(Kind kind, String name)
       throws IOException, InterruptedException, CommandFailure {
     List<FoundObject> found = beginningWith(kind, name, Optional.empty());
@@ -196,7 +202,7 @@ public record ObjectFinder(ApiClient client) {
             case OPERATION -> FoundObject.of(client.call(JobApi.GET_OPERATION.of(id)));
           });
     } catch (RestFailure e) {
-      // It may be the beginning of an id, or a name.
+      // The text is no known id, but it may still be an id prefix or a name.
       if (!e.isNotFound() || kind.isWholeId(id)) {
         throw e;
       }
@@ -240,7 +246,7 @@ public record ObjectFinder(ApiClient client) {
       ImageLookup query = new ImageLookup(Optional.of(name), region);
       return List.of(FoundObject.of(client.call(VersionApi.LOOK_UP_IMAGE, query)));
     } catch (RestFailure e) {
-      // It may be the beginning of an id. Other refusals name the versions or regions that exist.
+      // An unknown name may still be an id prefix. Other errors are passed on, because they list the existing versions or regions.
       if (e.is(Reason.NO_SUCH_IMAGE)) {
         return List.of();
       }

@@ -18,10 +18,7 @@ public final class PathConverter implements ITypeConverter<Path> {
     return path;
   }
 
-  /**
-   * Also takes a path in another user's directory. The command must read it as an {@code
-   * OpenedFile}, or act as that user.
-   */
+  /** A converter that also accepts a path in another user's directory. To be safe from symlink attacks, the command must read it as an {@code OpenedFile}, or act as that user. */
   public static final class Anywhere implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {

@@ -9,7 +9,9 @@ public final class PathSteps {
 
   private PathSteps() {}
 
-  /** Returns the id, which is safe in a path. */
+  /** Returns the id, which is safe in a path. 
+ * @throws CommandFailure with {@code REFUSED} if the id is malformed
+ */
   public static String require(String kind, String id) throws CommandFailure {
     if (!ID.matcher(id).matches()) {
       throw CommandFailure.refused(kind + ": must be an id of letters, digits and hyphens");

@@ -10,11 +10,13 @@ import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Finds the image for a VM or a URL. Its copy may still run. */
+/** Looks up an image that a VM is about to read. The image's copy job may still be running. */
 public final class ReadableImage {
   private ReadableImage() {}
 
-  /** Returns the image's description. Refuses an image that no read would succeed on. */
+  /** Looks up an image, and checks that it can be read. 
+ * @throws CommandFailure with {@code NOT_FOUND} if the image does not exist in the region
+ */
   public static ImageFound image(ApiClient client, String name, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     ImageFound image;

@@ -22,7 +22,9 @@ public final class RecoveryKeyOption {
       converter = PathConverter.Anywhere.class)
   private @Nullable Path file;
 
-  /** Like {@link #read}, but the option must be given. */
+  /** Like {@link #read}, but the option must be given. 
+ * @throws CommandFailure with {@code USAGE} if the option is absent or gives no valid key
+ */
   public RecoveryKey require(InputStream input) throws IOException, CommandFailure {
     return read(input)
         .orElseThrow(
@@ -32,7 +34,9 @@ public final class RecoveryKeyOption {
                         + " printed"));
   }
 
-  /** Empty without the option. No message quotes the key. */
+  /** Reads the recovery key, or returns empty if the option is absent. Error messages never contain the key. 
+ * @throws CommandFailure with {@code USAGE} if the file has no valid key, or the argument is the key itself
+ */
   public Optional<RecoveryKey> read(InputStream input) throws IOException, CommandFailure {
     if (file == null) {
       return Optional.empty();
@@ -43,7 +47,7 @@ public final class RecoveryKeyOption {
     }
     try (InputStream source =
         file.toString().equals("-") ? input : OpenedFile.newInputStream(file)) {
-      // It ends at the key's line, so a pasted key needs no Ctrl-D.
+      // Stop reading after the key's line, so that a pasted key needs no Ctrl-D.
       StringBuilder text = new StringBuilder();
       for (int next = source.read(); next >= 0 && text.length() < MAX_BYTES; next = source.read()) {
         if (next == '\n' && text.indexOf(RecoveryKey.PREFIX) >= 0) {

@@ -11,7 +11,9 @@ import java.util.TreeSet;
 public final class RegionOption {
   private RegionOption() {}
 
-  /** The regions that an option names, in order. */
+  /** The regions that an option names, in order. 
+ * @throws CommandFailure with {@code USAGE} if a name is malformed
+ */
   public static List<RegionId> parse(String option, List<String> names) throws CommandFailure {
     Set<RegionId> ids = new TreeSet<>();
     for (String name : names) {
@@ -20,7 +22,9 @@ public final class RegionOption {
     return new ArrayList<>(ids);
   }
 
-  /** The region that an option or argument names. */
+  /** The region that an option or argument names. 
+ * @throws CommandFailure with {@code USAGE} if the name is malformed
+ */
   public static RegionId parse(String option, String name) throws CommandFailure {
     try {
       return new RegionId(name.strip());

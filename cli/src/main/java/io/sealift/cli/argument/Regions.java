@@ -32,7 +32,9 @@ public final class Regions {
         .toList();
   }
 
-  /** Returns the region that the user has named, or else the {@link OwnRegion}. */
+  /** Returns the region that the user has named, or else the {@link OwnRegion}. 
+ * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none is named and several are possible
+ */
   public static String choose(ApiClient client, Optional<String> named)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
@@ -42,9 +44,7 @@ public final class Regions {
     return own(client, usable(client));
   }
 
-  /**
-   * Like {@link #choose}, but a new version first goes where the name's latest one was imported.
-   */
+  /** Like {@link #choose}, but defaults to the region into which the name's latest version was imported. */
   public static String forNewVersion(ApiClient client, Optional<String> named, String name)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
@@ -59,7 +59,7 @@ public final class Regions {
   private static Optional<String> importRegion(ApiClient client, String name)
       throws IOException, InterruptedException {
     try {
-      // A seed has no source either, but is younger.
+      // The original import is the oldest image. Seeds also lack a source region, but are newer.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,
@@ -105,7 +105,7 @@ public final class Regions {
   public static String ofHost(Sites sites)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      // The saved regions may be a day old, and a timer keeps the answer.
+      // Ask the coordinator first: the cached regions may be a day old, and a follow timer keeps this choice.
       return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
     } catch (NoCoordinatorException | RestFailure e) {
       return own(sites.client(), sites.regions());
@@ -117,7 +117,9 @@ public final class Regions {
     return own.isPresent() ? own.get() : only(usable);
   }
 
-  /** Returns the only choice, or lists them all in a refusal. */
+  /** Returns the only distinct region among the choices. 
+ * @throws CommandFailure with {@code USAGE} unless there is exactly one
+ */
   public static String only(List<String> choices) throws CommandFailure {
     Set<String> distinct = new TreeSet<>(choices);
     if (distinct.size() != 1) {
@@ -133,6 +135,9 @@ public final class Regions {
     return scope.isEmpty() ? all : scope;
   }
 
+/** Checks that the cluster has the region.
+ * @throws CommandFailure with {@code NOT_FOUND} if it does not
+ */
   public static void requireKnown(ApiClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> all = all(client);
@@ -143,7 +148,9 @@ public final class Regions {
     }
   }
 
-  /** Refuses a region that the access key cannot use. */
+  /** Refuses a region that the access key cannot use. 
+ * @throws CommandFailure with {@code REFUSED} if the region is outside the key's scope
+ */
   public static void requireInScope(ApiClient client, String named)
       throws IOException, InterruptedException, CommandFailure {
     List<String> scope = scope(client);
@@ -153,7 +160,7 @@ public final class Regions {
     }
   }
 
-  /** Empty for all regions. */
+  /** Returns the regions that the access key is limited to, or an empty list if it has no limit. */
   private static List<String> scope(ApiClient client) throws IOException, InterruptedException {
     return client.call(AccountApi.GET_SESSION).scope().stream()
         .flatMap(scope -> scope.regions().stream())
@@ -161,7 +168,9 @@ public final class Regions {
         .toList();
   }
 
-  /** Refuses a malformed name as the coordinator would, because a request cannot hold it. */
+  /** Parses a region name for a request. 
+ * @throws CommandFailure with {@code REFUSED} if the name is malformed, as if the coordinator had rejected it
+ */
   public static RegionId id(String option, String name) throws CommandFailure {
     try {
       return new RegionId(name);

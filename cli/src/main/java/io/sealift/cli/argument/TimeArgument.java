@@ -11,7 +11,7 @@ public final class TimeArgument {
   /**
    * Reads a time within these limits.
    *
-   * @throws TypeConversionException with the limits
+   * @throws TypeConversionException if the text is malformed or out of range
    */
   public static Duration parse(String text, int leastSeconds, int mostDays) {
     try {

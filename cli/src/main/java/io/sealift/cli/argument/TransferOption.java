@@ -30,10 +30,9 @@ public final class TransferOption {
     return transfer == null ? TransferOffer.transferOf(word) : transfer;
   }
 
-  /**
-   * Like {@link #orThatOf} for an export, where only this process can keep to the cluster's
-   * setting.
-   */
+  /** Like {@link #orThatOf}, but enforces the cluster's setting. Only the client can do that for an export. 
+ * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
+ */
   public Transfer within(String setting) throws CommandFailure {
     Optional<String> refusal = orThatOf(setting).refusalUnder(TransferOffer.transferOf(setting));
     if (refusal.isPresent()) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** {@code --trust}, for the commands that read an image once. */
 public final class TrustOption {
-  /** Takes the place of the file where the option is saved, to end the check. */
+  /** The value of {@code --trust} that turns a saved signature check off. */
   public static final String NONE = "none";
 
   @Option(
@@ -28,6 +28,9 @@ public final class TrustOption {
 
   /** Checks an image before its first byte is read. */
   public interface Check {
+/** Verifies the image against the typed name and the trust file, if any.
+ * @throws UntrustedImageException if the digest does not match, or a required signature is missing
+ */
     void require(String typed, ImageJson image) throws UntrustedImageException;
   }
 

@@ -88,11 +88,10 @@ public abstract class ClientCommand extends TerminalCommand {
       return Optional.empty();
     }
     SessionJson session = client.call(AccountApi.GET_SESSION);
-    return Optional.of(session.accountId())
-        .filter(any -> session.role().is(AccountRole.ADMINISTRATOR));
+    return session.role().is(AccountRole.ADMINISTRATOR) ? Optional.of(session.accountId()) : Optional.empty();
   }
 
-  /** A command that changes what sites serve, or to whom, must use this before it ends. */
+  /** Returns the barrier that waits for the sites. A command that changes their images or access rights must wait on it before it exits. */
   protected final SiteBarrier sites() {
     return new SiteBarrier(new SavedSites(api.orElseThrow(), environment()), notes());
   }
@@ -121,7 +120,7 @@ public abstract class ClientCommand extends TerminalCommand {
         : Optional.empty();
   }
 
-  /** The address of the console. That of a trial has no TLS, so that no browser warns. */
+  /** Returns the web console's URL. A trial cluster serves it without TLS, to avoid browser warnings. */
   protected final URI consoleAddress() {
     return console;
   }

@@ -27,7 +27,7 @@ public final class ClientOptions implements ProgramName.TrialOption {
 
   private Optional<Path> trial = Optional.empty();
 
-  /** Finds the cluster that the command works with. A wait for its start goes to the notes. */
+  /** Finds the cluster that the command works with. Prints a note while it waits for the cluster to start. */
   ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
       throws CommandFailure, InterruptedException {
     ClusterFinder.Cluster found =

@@ -90,7 +90,7 @@ public final class CommandFailures
     return ExitCode.USAGE.value();
   }
 
-  /** Prints a refusal if an argument has a login. Any other message might quote the argument. */
+  /** Prints an error and returns true if an argument contains a secret login string. This check comes first, because other errors might echo the argument. */
   public static boolean refusesLogin(CommandLine command, List<String> arguments) {
     boolean hasLogin = arguments.stream().anyMatch(LoginString::occursIn);
     if (hasLogin) {
@@ -175,7 +175,7 @@ public final class CommandFailures
       return "no such file: " + missing.getFile();
     }
     if (problem instanceof AccessDeniedException denied) {
-      // Root itself needs no permission, so it has acted as the user of the services.
+      // Root is never denied access, so a process started as root has switched to the service user.
       return ActingUser.startedAsRoot()
           ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
               .formatted(denied.getFile(), ServiceUser.NAME)
@@ -203,7 +203,7 @@ public final class CommandFailures
     return expected && !text.isEmpty() ? text : problem.getClass().getSimpleName() + ": " + text;
   }
 
-  /** For some errors, Java has only the exception's type. */
+  /** Describes a file error, also for exception types that carry no reason. */
   private static String reason(FileSystemException problem) {
     if (problem.getReason() != null) {
       return problem.getReason();

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Names the option that the user typed for the field of a refusal, with its value. For example,
+ * Translates the field name in an API error into the option and value that the user typed. For example,
  * {@code targets[1].keyId} becomes {@code --to west=backup}.
  */
 public record FieldNames(ParseResult parsed) {
@@ -38,7 +38,7 @@ public record FieldNames(ParseResult parsed) {
           "graceSeconds",
           "--grace");
 
-  /** These name no option, and the reason says enough. */
+  /** API fields that match no option. Their errors are printed without the field's name. */
   private static final Set<String> DROPPED =
       Set.of("addAccounts", "removeAccounts", "account", "authorization");
 
@@ -48,7 +48,7 @@ public record FieldNames(ParseResult parsed) {
     return new FieldNames(parsed);
   }
 
-  /** Returns the refusal's text after the argument that caused it, or else after its field. */
+  /** Prefixes an API error with the argument that caused it, or else with the field's path. */
   public String describe(String path, String reason) {
     String refusal = path.isEmpty() ? reason : path + ": " + reason;
     Matcher matcher = FIELD.matcher(path.startsWith("add[") ? "add" : path);
@@ -85,7 +85,7 @@ public record FieldNames(ParseResult parsed) {
 
   private String target(int number) {
     List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
-    // A rule's word for all regions is no target of the request.
+    // 'image replicate' does not send "all" as a target, so skip it when counting.
     return targets.stream()
         .filter(
             target ->
@@ -95,7 +95,7 @@ public record FieldNames(ParseResult parsed) {
         .orElse("");
   }
 
-  /** A long value is left out. */
+  /** Formats {@code option value: reason}, omitting a long value. */
   private static String named(String option, String value, String reason) {
     boolean isShown = !value.isEmpty() && value.length() <= MOST_SHOWN_CHARACTERS;
     return option + (isShown ? " " + value : "") + ": " + reason;

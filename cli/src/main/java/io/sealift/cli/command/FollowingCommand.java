@@ -80,7 +80,7 @@ public abstract class FollowingCommand extends ClientCommand {
     return ended;
   }
 
-  /** How little was sent, if the regions had older versions of the image. */
+  /** Formats the total and the transferred bytes of a successful job. Empty if the transfer saved nothing. */
   private static String sent(JobJson job) {
     long total = 0;
     long sent = 0;
@@ -106,7 +106,7 @@ public abstract class FollowingCommand extends ClientCommand {
     return JobWatcher.exitCode(job);
   }
 
-  /** Tells a person how to send less, if a later version has saved less than half. */
+  /** Suggests {@code --transfer compact} if the copy of a version after the first sent more than half of its bytes. */
   private void explainSmallSaving(JobJson job) {
     boolean sentMost =
         job.targets().stream()

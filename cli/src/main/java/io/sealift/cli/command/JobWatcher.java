@@ -38,13 +38,13 @@ import java.util.stream.Collectors;
  * progress.
  */
 public final class JobWatcher {
-  /** How long a command with running work waits for a coordinator that is away. */
+  /** How long a command retries an unreachable coordinator once its job is running. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  /** How long a command waits for it before the work begins. */
+  /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The query for a job that is answered at the job's end, or in time for a progress bar. */
+  /** A long poll that returns when the job ends, or soon enough to refresh a progress bar. */
   public static final JobWait UNTIL_END = new JobWait(Optional.of(300));
 
   private final ApiClient client;
@@ -65,7 +65,7 @@ public final class JobWatcher {
     return untilEnd(display, region -> true);
   }
 
-  /** Does the same for some of the job's regions, as if it had no others. */
+  /** Waits for the job's targets in the given regions, and returns the job reduced to these targets. */
   public JobJson untilEnd(ProgressDisplay display, Predicate<String> regions)
       throws IOException, InterruptedException {
     Set<String> told = new HashSet<>();
@@ -85,7 +85,7 @@ public final class JobWatcher {
     }
   }
 
-  /** These reasons name an address or a time, which the progress has no room for. */
+  /** Whether a waiting reason includes an address or a time, and so is too long for the progress bar. */
   private static boolean needsOwnLine(FailureJson reason) {
     return reason
         .code()

@@ -17,10 +17,12 @@ import java.util.Set;
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public record Operations(ClientCommand command, ApiClient client) {
 
-  /** A wait that is shorter than this is no outage. */
+  /** How long {@link #awaitOrLeave} waits before it leaves a blocked operation pending. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 
-  /** Returns the operation when it has succeeded. A failure ends the command. */
+  /** Returns the operation when it has succeeded. 
+ * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
+ */
   public OperationJson await(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
     OperationJson operation = ended(accepted);
@@ -30,7 +32,9 @@ public record Operations(ClientCommand command, ApiClient client) {
     return operation;
   }
 
-  /** Like {@link #await}, but also returns a running operation that waits for its region. */
+  /** Like {@link #await}, but also returns a running operation that waits for its region. 
+ * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
+ */
   public OperationJson awaitOrLeave(OperationAccepted accepted)
       throws IOException, InterruptedException, CommandFailure {
     Retries retries = new Retries(Backoff.POLL, SHORT_WAIT);
@@ -58,7 +62,7 @@ public record Operations(ClientCommand command, ApiClient client) {
         : CommandFailure.failed(operation.failure().orElse("the operation failed"));
   }
 
-  /** Returns the operation as it is now. From here on, an early end says that it continues. */
+  /** Fetches the operation's state. If the command is interrupted later, it tells the user that the operation continues. */
   public OperationJson current(OperationAccepted accepted)
       throws IOException, InterruptedException {
     command.onEarlyEnd(

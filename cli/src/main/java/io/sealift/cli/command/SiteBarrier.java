@@ -20,17 +20,13 @@ public record SiteBarrier(SavedSites sites, Notes notes) {
   /** An entry of {@code sitesBehind} in a command's JSON. */
   private record Behind(RegionId region, String reason) {}
 
-  /**
-   * For a change that gives something. A site that is cut off gets it later, which does no harm.
-   */
+  /** Waits for the sites after a change that grants access or adds data. Offline sites cause no warning, because their delay is harmless. */
   public void await() throws InterruptedException {
     applied();
   }
 
-  /**
-   * For a change that takes something away: also warns of each concerned site that is behind.
-   * Returns the field for {@code --json}.
-   *
+  /** Waits for the sites after a revocation or deletion, and warns about each affected site that has not applied it. Returns the field for {@code --json}.
+ *
    * @param consequence what such a site does, as "still accepts the access key"
    */
   public Map<String, Object> behind(Predicate<RegionId> concerned, String consequence)
@@ -49,7 +45,7 @@ public record SiteBarrier(SavedSites sites, Notes notes) {
         .orElse(Map.of("sitesUnknown", true));
   }
 
-  /** The same for a site that is known to be behind. */
+  /** Warns about a site that is known not to have applied the change. Returns the field for {@code --json}. */
   public Map<String, Object> behind(RegionId region, String reason, String consequence) {
     return warn(List.of(new Behind(region, reason)), consequence);
   }

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> joined) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
-  /** Sends a request that must stay as it is. */
+  /** Sends the request unchanged, without joining running jobs. */
   public static StartedCopy exactly(ApiClient client, CopyRequest request)
       throws IOException, InterruptedException {
     return new StartedCopy(client.call(JobApi.CREATE_JOB, request), Map.of());
@@ -43,8 +43,9 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
   /**
    * Sends a request without the targets that running jobs make already.
    *
-   * @param name the name of the copies
-   */
+   * @param name the name of the copies 
+ * @throws RestFailure with {@code COPY_RUNNING} if a running job makes the copy under another name
+ */
   public static StartedCopy joining(ApiClient client, CopyRequest request, String name)
       throws IOException, InterruptedException {
     try {
@@ -86,7 +87,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
     return Stream.concat(accepted.targets().stream(), joined.keySet().stream()).toList();
   }
 
-  /** The regions that each job makes for this command, by the job's id. */
+  /** Maps each job's id to the target regions that the job copies to for this command. */
   public Map<String, Set<String>> jobs() {
     Map<String, Set<String>> jobs = new LinkedHashMap<>();
     for (AcceptedTarget target : targets()) {

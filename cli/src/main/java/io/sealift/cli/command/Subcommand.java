@@ -34,7 +34,7 @@ public abstract class Subcommand implements Callable<Integer> {
     tree.getSubcommands().values().forEach(each -> connect(each, environment, input));
   }
 
-  /** If this returns, the exit code is 0, or the one that it has given to {@link #exitWith}. */
+  /** Runs the command. After a normal return, the exit code is 0 unless {@link #exitWith} has set another. */
   protected abstract void run() throws IOException, InterruptedException, CommandFailure;
 
   @Override

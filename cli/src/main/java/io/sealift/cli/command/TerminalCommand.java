@@ -49,7 +49,7 @@ public abstract class TerminalCommand extends Subcommand {
       try (limit) {
         return super.call();
       } catch (IOException | InterruptedException | CommandFailure e) {
-        // Reported here, because after a signal the process ends as soon as the stop is closed.
+        // Report inside the try block: after a signal, the process exits as soon as GracefulStop is closed.
         Exception problem =
             stop.isRequested()
                 ? new InterruptedException()
@@ -63,10 +63,7 @@ public abstract class TerminalCommand extends Subcommand {
     }
   }
 
-  /**
-   * Notes that the command continues when it runs again. From now on, a failure prints that command
-   * line.
-   */
+  /** Marks the command as resumable: from now on, a failure also prints the command line that continues the work. */
   protected final void resumable() {
     advice =
         Stream.concat(
@@ -119,12 +116,12 @@ public abstract class TerminalCommand extends Subcommand {
     notes().warn(text);
   }
 
-  /** For code that prints both lines and warnings. */
+  /** Returns a sink for notes and warnings on standard error. */
   protected final Notes notes() {
     return new Notes(this::note, this::tell);
   }
 
-  /** Also with {@code --json}: the log of a CI job must say why it waits. */
+  /** Prints a line on standard error even with {@code --json}, so that a CI log shows why the command waits. */
   private void tell(String line) {
     display.note(
         () -> {

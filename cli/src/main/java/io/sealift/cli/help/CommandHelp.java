@@ -143,7 +143,7 @@ public final class CommandHelp {
     }
   }
 
-  // Not a lambda: a class archive cannot contain lambdas of an interface as old as picocli's.
+  // Not a lambda: a CDS archive cannot contain lambdas of an interface as old as picocli's.
   private record CommandList(List<Group> groups) implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {

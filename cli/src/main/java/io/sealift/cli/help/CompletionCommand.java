@@ -36,7 +36,7 @@ public final class CompletionCommand implements Callable<Integer> {
     ZSH
   }
 
-  // Only checked: picocli refuses any other shell.
+  // The field is never read; it only makes picocli reject other shells.
   @SuppressWarnings("UnusedVariable")
   @Parameters(paramLabel = "bash|zsh", description = "Your shell. The script is the same for both.")
   private Shell shell = Shell.BASH;
@@ -45,7 +45,7 @@ public final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Picocli completes no files for texts, but the argument of an import is a file or a URL.
+    // Enable file completion for String arguments too, because an import takes a file or a URL.
     String script =
         AutoComplete.bash(PROGRAM, spec.root().commandLine())
             .replace("compopt +o default", "compopt -o default");

@@ -38,7 +38,7 @@ public final class HelpCommand implements Callable<Integer> {
       command = next;
     }
     if (all) {
-      // Only the program itself leaves out sections.
+      // The root command's help omits sections, so give it this subcommand's full list.
       command.setHelpSectionKeys(spec.usageMessage().sectionKeys());
     }
     command.usage(spec.commandLine().getOut());

@@ -89,12 +89,12 @@ public final class ManPage {
     text.append(line).append('\n');
   }
 
-  /** A text of several lines, which {@code man} would join without breaks. */
+  /** Joins lines with explicit roff line breaks. */
   private static String lines(String... text) {
     return Stream.of(text).map(ManPage::plain).collect(Collectors.joining("\n.br\n"));
   }
 
-  /** Text without a meaning for {@code man}. */
+  /** Escapes the characters that roff would interpret. */
   private static String plain(String text) {
     String escaped = text.replace("\\", "\\e").replace("-", "\\-").replace("%%", "%");
     return escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped;

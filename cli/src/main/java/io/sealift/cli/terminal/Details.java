@@ -148,7 +148,7 @@ public final class Details {
   }
 
   private static Details of(TargetJson target) {
-    // The sent bytes count only finished segments, and would contradict the progress.
+    // Hide the sent bytes during a copy: they count only finished segments, and would contradict the progress.
     boolean isCopying = target.state().is(TargetStateName.CREATING);
     return new Details()
         .add("Region", target.region())

@@ -9,14 +9,14 @@ import java.nio.file.Path;
  * program has its own directory, and the link {@code current} beside it names the installed one.
  */
 public final class PackageUpgrade {
-  /** Starts the status of such a service. The doctor of every later release looks for it. */
+  /** The prefix of the systemd status of a service that runs a replaced program. Do not change it: {@code doctor} of later releases searches for it. */
   public static final String NEEDS_RESTART = "needs a restart";
 
   private static final Path CURRENT = Path.of("/usr/lib/sealift/installed/current");
 
   private PackageUpgrade() {}
 
-  /** False for a program that is not from the package. */
+  /** Whether an upgrade has replaced the running program. Always false outside the Debian package. */
   public static boolean hasReplacedThisProgram() {
     Path runtime = Path.of(System.getProperty("java.home"));
     try {

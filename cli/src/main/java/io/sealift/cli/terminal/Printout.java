@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Prints a command's results on standard output: one JSON object or text for people, never both. As
- * a mixin, it gives the command the option that chooses.
+ * a mixin, it gives the command the option {@code --json}.
  */
 public final class Printout {
   // The order puts it after the options of the command in the help.

@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** A problem for people: the cause and its remedy, and then its consequences. */
 public final class ProblemLines {
-  /** Without Kafka, each site is a consequence. */
+  /** Limits the listed consequences, because a Kafka outage has one for every site. */
   private static final int MOST_CONSEQUENCES = 8;
 
   private ProblemLines() {}

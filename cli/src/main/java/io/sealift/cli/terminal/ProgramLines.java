@@ -18,7 +18,7 @@ public final class ProgramLines {
   private final Map<String, Set<String>> others = new TreeMap<>();
   private String usual = "";
 
-  /** Leaves out a machine that has never reported a release. */
+  /** Records a machine's release. Ignores a machine that has never reported one. */
   public void add(String machine, Optional<ProgramJson> program) {
     if (program.filter(it -> it.age().is(ProgramAge.SAME)).isPresent()) {
       usual = program.get().version();
@@ -28,7 +28,7 @@ public final class ProgramLines {
     }
   }
 
-  /** Returns the lines of {@code status}. */
+  /** Formats the releases of the head office and the sites, for {@code status}. */
   public List<String> ofSites(ProgramJson headOffice, int columns) {
     List<String> lines = named("          %s at", columns);
     String sites = same.isEmpty() ? "" : " and " + Counted.of(same.size(), "site");
@@ -36,7 +36,7 @@ public final class ProgramLines {
     return lines;
   }
 
-  /** Returns the lines of {@code image list}. */
+  /** Formats the hosts' releases, for {@code image list}. */
   public List<String> ofHosts(int columns) {
     List<String> lines = named("  Sealift %s runs on", columns);
     if (!same.isEmpty()) {

@@ -27,27 +27,27 @@ public record ProgramName(
     boolean isSite,
     Optional<Path> trial,
     Optional<String> account) {
-  /** These work on the files of a cluster, so they have {@code --dir} but no {@code --context}. */
+  /** Commands that work on a cluster's files, and so have {@code --dir} but no {@code --context}. */
   private static final String FILE_COMMANDS = "up|restore";
 
-  /** Only this one takes the directory of an installed site. Other commands use its login. */
+  /** The only command that accepts an installed site's directory. Others use a saved login. */
   private static final String SITE_COMMANDS = "restore";
 
   private static final String WITHOUT_CLUSTER = "context|init|join|login|server";
 
   /** A mixin with a {@code --dir} that may name an installed site. */
   public interface SiteOption {
-    /** False until the command has looked at the directory. */
+    /** Whether {@code --dir} names an installed site. False until the command has inspected the directory. */
     boolean isSite();
   }
 
   /** A mixin that finds a cluster, which may be a trial. */
   public interface TrialOption {
-    /** Empty until the command has found its cluster. */
+    /** Returns the trial cluster's directory. Empty for other clusters, or before the lookup. */
     Optional<Path> trial();
   }
 
-  /** For the hints of a parsed command. */
+  /** Captures the program's name and the cluster options of a parsed command. */
   public static ProgramName of(CommandSpec command) {
     List<String> cluster = new ArrayList<>();
     for (String option : clusterOptions(command)) {
@@ -61,12 +61,10 @@ public record ProgramName(
         List.copyOf(cluster),
         mixin(command, SiteOption.class).filter(SiteOption::isSite).isPresent(),
         mixin(command, TrialOption.class).flatMap(TrialOption::trial),
-        Optional.ofNullable(command.findOption(Remedy.ACCOUNT))
-            .filter(any -> takesAccount(command))
-            .map(OptionSpec::<String>getValue));
+        takesAccount(command) ? Optional.ofNullable(command.findOption(Remedy.ACCOUNT)).map(OptionSpec::<String>getValue) : Optional.empty());
   }
 
-  /** Other commands may have an option with the same name and another meaning. */
+  /** Whether the command's {@code --account} means acting for another account. */
   public static boolean takesAccount(CommandSpec command) {
     return command.parent() != null
         && Remedy.takesAccount(command.parent().name() + " " + command.name());
@@ -83,7 +81,7 @@ public record ProgramName(
   private static List<String> clusterOptions(CommandSpec command) {
     List<String> options =
         command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
-    // Other commands with only one of the options mean something else by it.
+    // In other commands, a lone --dir or --context does not select a cluster.
     return command.optionsMap().keySet().containsAll(options) ? options : List.of();
   }
 

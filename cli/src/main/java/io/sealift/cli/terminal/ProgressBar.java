@@ -19,7 +19,7 @@ final class ProgressBar {
   private long bytesTotal;
   private long changedAt;
 
-  // The rate is that of the last 5 to 10 seconds.
+  // Two samples form a sliding window of 5 to 10 seconds for the rate.
   private long markAt;
   private long markBytes;
   private long nextMarkAt;
@@ -40,7 +40,7 @@ final class ProgressBar {
     return name.length();
   }
 
-  /** Goes back only with another state, and not if a part of the work is repeated. */
+  /** Records progress. Within one state, the bar never moves backwards, even if work is retried. */
   void update(String newState, long newDone, long total, long now) {
     boolean sameState = newState.equals(state);
     long done = sameState ? Math.max(bytesDone, newDone) : newDone;
@@ -90,7 +90,7 @@ final class ProgressBar {
 
   private String moving(int columns, long now) {
     boolean complete = bytesDone >= bytesTotal;
-    // The command prints the rate of the whole transfer at its end.
+    // Omit the rate at 100 %, because the command then prints the overall rate.
     String rate = complete ? "" : pace(now, markAt, markBytes);
     String time = complete ? elapsed(changedAt) : elapsed(now) + left(now);
     int room = columns - 6 - RATE_COLUMNS - TIME_COLUMNS - 1;

@@ -18,7 +18,7 @@ import java.util.Map;
 public final class ProgressLines implements ProgressDisplay {
   private static final Duration SHORTEST = Duration.ofSeconds(10);
 
-  /** Some CI systems end a job after ten minutes without output. */
+  /** The longest gap between lines, because some CI systems kill a job after ten silent minutes. */
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
   private final Map<String, Shown> shown = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ public final class ProgressLines implements ProgressDisplay {
     }
     shown.put(work, new Shown(state, last.since, now, bytesDone, complete));
     String rate = "";
-    // The command prints the rate of the whole transfer at its end.
+    // Omit the rate at 100 %, because the command then prints the overall rate.
     if (!complete && bytesDone > last.bytesDone) {
       long bytesPerSecond = perSecond(bytesDone - last.bytesDone, Duration.between(last.at, now));
       rate =
@@ -82,7 +82,7 @@ public final class ProgressLines implements ProgressDisplay {
     out.flush();
   }
 
-  /** The last line of a task, or else its first report; and the start of the task. */
+  /** A task's progress when it was last printed, or first reported. {@code since} is the task's start. */
   private record Shown(String state, Instant since, Instant at, long bytesDone, boolean complete) {
     boolean isOutdatedBy(String newState, long newBytes, boolean isComplete, Instant now) {
       Duration age = Duration.between(since, at);

@@ -11,10 +11,10 @@ import java.util.stream.Stream;
 
 /** Aligns rows below a header. Each row has as many cells as the header. No cell is ever cut. */
 public record TerminalTable(List<String> head, List<List<String>> rows) {
-  /** A longer name widens only its own row. */
+  /** The maximum width of a name column. A longer name shifts only the cells of its row. */
   private static final int WIDEST_NAME = 40;
 
-  /** Narrower columns are hard to read. */
+  /** The minimum width of a wrapped column. */
   private static final int LEAST_WRAPPED = 18;
 
   private static final int GAP = 2;
@@ -61,7 +61,7 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
         .mapToObj(number -> line(cells, number, widths));
   }
 
-  /** The first column, and the first one that tells all rows apart together with it. */
+  /** Returns the columns that identify a row in a split table: the first, and one more if needed. */
   private IntStream keys() {
     return IntStream.concat(
         IntStream.of(0),

@@ -15,12 +15,12 @@ public final class Waits {
     this.notes = notes;
   }
 
-  /** Remembers the line. An empty one means that the command does not wait. */
+  /** Records why the command waits. An empty line means that it does not wait. */
   public void set(String line) {
     current = line;
   }
 
-  /** Remembers the line, and prints it unless it was the last printed one. */
+  /** Records why the command waits, and prints the reason if it has changed. */
   public void print(String line) {
     current = line;
     if (!line.equals(printed)) {

@@ -36,7 +36,7 @@ public final class Wording {
     return constant(constant.text());
   }
 
-  /** A paused job still runs for the API, but not for people. */
+  /** Returns a job's display state. The API calls paused and waiting jobs running, which would mislead users. */
   public static String state(JobJson job) {
     if (job.targets().stream()
         .flatMap(target -> target.waitingReason().stream())

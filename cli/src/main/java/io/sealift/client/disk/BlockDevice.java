@@ -29,7 +29,7 @@ public final class BlockDevice {
    */
   static String written(Path device) throws IOException {
     try (FileChannel channel = FileChannel.open(device, StandardOpenOption.READ)) {
-      // Data that is still in memory can already be read, but is not counted yet.
+      // Flush first: dirty pages are readable, but not yet in the device's write counters.
       channel.force(false);
     }
     long number = (long) Files.getAttribute(device, "unix:rdev");
@@ -67,7 +67,7 @@ public final class BlockDevice {
     return Optional.empty();
   }
 
-  /** Linux opens a read-only device for writing, and refuses only the writes. */
+  /** Reads the device's read-only flag. Opening it is no test, because Linux refuses only the writes. */
   static boolean isReadOnly(Path device) throws IOException {
     Path flag = STATISTICS.resolve(number(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");

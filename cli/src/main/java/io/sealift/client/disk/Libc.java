@@ -9,7 +9,7 @@ import com.sun.jna.Native;
  * {@link LinkageError}.
  */
 final class Libc {
-  /** Opens for reading. From asm-generic/fcntl.h. */
+  /** {@code O_RDONLY | O_CLOEXEC}, from asm-generic/fcntl.h. */
   static final int CLOSE_ON_EXEC = 02000000;
 
   static {

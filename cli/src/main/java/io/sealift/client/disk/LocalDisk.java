@@ -8,10 +8,14 @@ import java.io.IOException;
 public sealed interface LocalDisk extends FileDisk.Bytes, Closeable permits DiskFile, NbdSnapshot {
   String shown();
 
-  /** Throws a {@link LocalFileException} if the disk may have changed since it was opened. */
+  /** Checks that the disk is unchanged.
+ *
+ * @throws LocalFileException if it may have changed since it was opened */
   void requireIntact() throws IOException, InterruptedException;
 
-  /** The same check after the last read. It may take longer. */
+  /** Like {@link #requireIntact}, for use after the last read; it may take longer.
+ *
+ * @throws LocalFileException if the disk may have changed since it was opened */
   default void requireIntactAtEnd() throws IOException, InterruptedException {
     requireIntact();
   }

@@ -14,12 +14,12 @@ public sealed class LocalFileException extends IOException {
     super(message, cause);
   }
 
-  /** Carries this exception through code that copies share. {@link #of} returns it again. */
+  /** Wraps this exception as {@code FILE_REFUSED} for the transfer code that is shared with agents. {@link #of} unwraps it. */
   public FailureException asFailure() {
     return new FailureException(FailureCode.FILE_REFUSED, String.valueOf(getMessage()), this);
   }
 
-  /** Returns the problem of a local file that caused a failure, or else one that may pass. */
+  /** Unwraps the local file error behind a failure. Any other failure becomes a plain, retryable {@link IOException}. */
   public static IOException of(FailureException failure) {
     return failure.getCause() instanceof LocalFileException local
         ? local

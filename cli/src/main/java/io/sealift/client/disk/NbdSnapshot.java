@@ -37,12 +37,12 @@ public final class NbdSnapshot implements LocalDisk {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** When libvirt aborts a job, the export shows the running disk for a moment before it ends. */
+  /** The wait before the final check. When libvirt aborts a backup job, its export briefly serves the live disk before it closes. */
   private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
 
   private static final int READ_BYTES = 1 << 20;
 
-  /** Some servers take only whole sectors. */
+  /** The alignment of reads, because some servers accept only whole sectors. */
   private static final int SECTOR_BYTES = 4 << 10;
 
   private static final int MIN_UNIT_BYTES = 64 << 10;
@@ -198,7 +198,7 @@ public final class NbdSnapshot implements LocalDisk {
     }
   }
 
-  /** The snapshot exists as long as the connection answers. */
+  /** Probes the connection with a read: the snapshot exists as long as its server responds. */
   @Override
   public void requireIntact() throws IOException, InterruptedException {
     read(ByteBuffer.allocate(1), 0);

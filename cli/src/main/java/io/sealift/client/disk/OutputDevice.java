@@ -72,7 +72,7 @@ public final class OutputDevice implements AutoCloseable {
     return channel.size();
   }
 
-  /** Writes a block unless the device has it. So it stays shared with the volume's snapshots. */
+  /** Writes a block only if the device's content differs, so that unchanged blocks stay shared with the volume's snapshots. */
   public void update(ByteBuffer block, long position) throws LocalFileException {
     ByteBuffer present = ByteBuffer.allocate(block.remaining());
     try {
@@ -92,7 +92,7 @@ public final class OutputDevice implements AutoCloseable {
    */
   public void erase(long start, long end) throws LocalFileException {
     try {
-      // Linux refuses this unless the device guarantees zeros.
+      // Hole punching fails unless the device guarantees to read back zeros.
       Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
     } catch (LastErrorException e) {
       for (long at = start; at < end; at += ZERO_BYTES) {

@@ -13,8 +13,7 @@ import java.util.List;
 
 /**
  * The uncompressed clusters of a qcow2 file, at their places on its disk. Everything else reads as
- * zeros, also a backing file and damage. So these bytes are only candidates: the caller must prove
- * each block. Opens no other file. Safe for use by as many threads as its file.
+ * zeros, also a backing file and damage. So these bytes are only candidates: the caller must verify each block's hash. Opens no other file. Safe for use by as many threads as its file.
  */
 public final class Qcow2Clusters implements FileDisk.Bytes {
   private static final int HEADER_BYTES = 48;
@@ -31,7 +30,7 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
   private final long sizeBytes;
   private final List<Run> runs = new ArrayList<>();
 
-  /** A range of the disk that is in one piece in the file, {@code shift} bytes further on. */
+  /** A range of the virtual disk that is contiguous in the file. Its file offset is {@code start + shift}. */
   private record Run(long start, long end, long shift) {}
 
   private Qcow2Clusters(FileDisk.Bytes file, long sizeBytes) {
@@ -68,7 +67,7 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
   }
 
   private void addTables(ByteBuffer l1, int clusterBytes) throws FailureException {
-    // A damaged file may name the same clusters again and again.
+    // Bound the work by the file's size, because damaged tables may reference a cluster many times.
     long clustersLeft = file.sizeBytes() / clusterBytes;
     long tableBytes = (long) clusterBytes / Long.BYTES * clusterBytes;
     for (long start = 0; l1.hasRemaining() && clustersLeft > 0; start += tableBytes) {
@@ -102,7 +101,7 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
     }
   }
 
-  /** Returns the first run that ends after this position, or an empty one after all disks. */
+  /** Returns the first run that ends after this position, or an empty sentinel run. */
   private Run runFrom(long position) {
     int found =
         Collections.binarySearch(

@@ -48,7 +48,9 @@ public final class ReplacedFile {
     }
   }
 
-  /** Changes only the values that differ, because some file systems refuse every change. */
+  /** Copies owner, group, mode and ACL to the new file. It sets only differing values, because some file systems refuse every change. 
+ * @throws CommandFailure with {@code REFUSED} if they cannot be copied, or another user owns the older file in a world-writable sticky directory
+ */
   public static void passRights(Path older, Path newer) throws IOException, CommandFailure {
     PosixFileAttributes wanted = view(older).readAttributes();
     PosixFileAttributeView view = view(newer);
@@ -64,7 +66,7 @@ public final class ReplacedFile {
       if (!found.group().equals(wanted.group())) {
         view.setGroup(wanted.group());
       }
-      // These bits limit the entries of an access list. Without them, the list grants nothing.
+      // The group bits are the ACL's mask. If they are zero, the ACL grants nothing.
       if ((mode(older) & GROUP_BITS) != 0 && Platform.isLinux()) {
         passAccessList(older, newer);
       }

@@ -38,7 +38,7 @@ public final class VmLock {
   private static final Path LOCKS = Path.of("/proc/locks");
   private static final File PROCESSES = new File("/proc");
 
-  /** {@link #LOCKS} has all locks of these file systems. It lacks those of other NFS clients. */
+  /** Local file systems, for which {@code /proc/locks} is complete. For NFS, it lacks other clients' locks. */
   private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
 
   private record Range(long first, long last) {}
@@ -122,7 +122,7 @@ public final class VmLock {
     return Objects.requireNonNullElse(directory.listFiles(), new File[0]);
   }
 
-  /** False if that is unknown, as in a chroot without a list of mounts. */
+  /** Whether the file is on a local file system. False if unknown, as in a chroot. */
   private static boolean isLocal(Path file) {
     try {
       String device = BlockDevice.majorAndMinor((long) Files.getAttribute(file, "unix:dev"));
@@ -135,7 +135,7 @@ public final class VmLock {
     }
   }
 
-  /** Ignores the device's number, because btrfs shows another one there than for its files. */
+  /** Whether {@code /proc/locks} lists a lock in this range. Matches only the inode, because btrfs reports another device number there. */
   private static boolean isListed(Path disk, Range range) throws IOException {
     return hasLock(LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
   }
@@ -153,10 +153,7 @@ public final class VmLock {
     return false;
   }
 
-  /**
-   * Asks the kernel directly, because Java could only try to take the lock, and would have to open
-   * the disk for writing.
-   */
+  /** Tests for a lock with {@code F_OFD_GETLK}. Java could only try to take the lock, which needs write access. */
   private static boolean ask(Path disk, Range range) {
     byte[] bytes = writeLock(range);
     int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);

@@ -97,7 +97,7 @@ public final class Address {
     return safe;
   }
 
-  /** Browsers and servers leave these characters unescaped, but {@link URI} refuses them. */
+  /** Percent-encodes the characters that browsers and servers tolerate but {@link URI} rejects. */
   private static String escaped(String text) {
     StringBuilder escaped = new StringBuilder();
     for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
@@ -136,7 +136,7 @@ public final class Address {
             && Urls.port(target) == Urls.port(next.target);
     URI normal = next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
     return new Address(
-        normal, next.shown, next.credentials.or(() -> credentials.filter(any -> isSameServer)));
+        normal, next.shown, isSameServer ? next.credentials.or(() -> credentials) : next.credentials);
   }
 
   public boolean isSecure() {

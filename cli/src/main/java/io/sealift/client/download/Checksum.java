@@ -76,8 +76,9 @@ public record Checksum(String hex) {
   /**
    * Refuses a file with another checksum.
    *
-   * @param shown the file's name for the message
-   */
+   * @param shown the file's name for the message 
+ * @throws CommandFailure with {@code REFUSED} if the checksums differ
+ */
   public void require(Checksum actual, String shown) throws CommandFailure {
     if (!equals(actual)) {
       throw CommandFailure.refused(

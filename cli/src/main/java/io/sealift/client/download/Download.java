@@ -45,7 +45,7 @@ public final class Download implements AutoCloseable {
   private final Path entry;
   private Optional<FileChannel> lock = Optional.empty();
 
-  /** Whether the file has bytes from more than the last answer. */
+  /** Whether the file was resumed, and so combines bytes of several responses. */
   private boolean isJoined;
 
   private long receivedBytes;
@@ -69,7 +69,7 @@ public final class Download implements AutoCloseable {
     this.web = web;
     this.maxBytes = maxBytes;
     this.notes = notes;
-    // A signed URL has a new query each time. Only a checksum can tell that the file is the same.
+    // A presigned URL's query changes each time, so omit it from the cache key if a checksum identifies the file.
     String url = address.target().toString();
     this.entry =
         directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
@@ -81,7 +81,9 @@ public final class Download implements AutoCloseable {
     return entry.resolve(end.isEmpty() || end.startsWith(".") ? "download" + end : end);
   }
 
-  /** Downloads the missing bytes, and checks the checksum. A file with a wrong one is deleted. */
+  /** Downloads the missing bytes, and checks the checksum. A file with a wrong one is deleted. 
+ * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410; {@code REFUSED} for a wrong checksum, an oversized file, denied access or a concurrent download; {@code FAILED} if retries or writes fail
+ */
   public void fetch(ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     lock = directory.lock(entry);
@@ -137,7 +139,7 @@ public final class Download implements AutoCloseable {
     }
   }
 
-  /** Returns the size of the whole file. */
+  /** Makes one download attempt, resuming with a range request if possible. Returns the file's total size. */
   private long attempt(PartialFile part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     if (part.size() > 0 && (expected.isPresent() || !part.validator().isEmpty())) {
@@ -184,7 +186,7 @@ public final class Download implements AutoCloseable {
     return fits ? total : -1;
   }
 
-  /** Ignores a weak ETag, because it does not promise equal bytes. */
+  /** Returns the validator for {@code If-Range}: a strong ETag, or else {@code Last-Modified}. A weak ETag does not guarantee equal bytes. */
   private static String validator(HttpCall response) {
     String tag = response.header("ETag");
     String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;
@@ -274,13 +276,13 @@ public final class Download implements AutoCloseable {
     return WebClient.failure(ExitCode.REFUSED, address, reason);
   }
 
-  /** Remembers a fact about this file for later runs, until it is unused for a week. */
+  /** Caches a value under a key for later runs. It expires after a week without use. */
   public void remember(String question, String answer) throws IOException {
     AtomicFile.writePrivate(
         Files.createDirectories(directory.entry(question)).resolve(ANSWER), answer);
   }
 
-  /** Returns the remembered answer. Asking counts as a use. */
+  /** Returns the value that {@link #remember} has cached, and postpones its expiry. */
   public Optional<String> recall(String question) throws IOException {
     Path remembered = directory.entry(question);
     return remembered.toFile().setLastModified(System.currentTimeMillis())

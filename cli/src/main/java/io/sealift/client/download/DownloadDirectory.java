@@ -60,7 +60,9 @@ public final class DownloadDirectory {
     }
   }
 
-  /** Opens the directory below one that other users may share, such as {@code /tmp}. */
+  /** Opens the directory below one that other users may share, such as {@code /tmp}. 
+ * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
+ */
   public static DownloadDirectory in(Path parent) throws CommandFailure {
     Path root =
         parent.resolve(

@@ -86,7 +86,7 @@ final class PartialFile implements AutoCloseable {
     return validator;
   }
 
-  /** Drops all bytes, for the server's file with this validator and size. */
+  /** Truncates the file to restart the download, and records the new validator and total size. */
   void restart(String newValidator, long newTotal) {
     validator = newValidator;
     total = newTotal;

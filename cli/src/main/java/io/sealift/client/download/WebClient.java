@@ -52,7 +52,7 @@ public final class WebClient {
   private boolean wasAnswered;
 
   /**
-   * Creates a client for people who wait. If the first connection fails, it does not try again.
+   * Creates a client for interactive use. If the first connection fails, it does not try again.
    *
    * @param notes receives a line for each retry
    */
@@ -61,7 +61,7 @@ public final class WebClient {
   }
 
   /**
-   * Creates a client with other times.
+   * Creates a client with custom timeouts.
    *
    * @param stall ends a connection without progress
    * @param timeout ends the retries without progress
@@ -79,7 +79,9 @@ public final class WebClient {
     T run() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /** Reads a small file into memory, and refuses a larger one. */
+  /** Reads a small file into memory, and refuses a larger one. 
+ * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410, {@code REFUSED} for denied access or an oversized file, or {@code FAILED} if the server stays unreachable
+ */
   public byte[] read(Address address, int maxBytes) throws InterruptedException, CommandFailure {
     return repeat(
         address,

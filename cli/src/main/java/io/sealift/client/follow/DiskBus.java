@@ -11,7 +11,7 @@ public enum DiskBus {
   SATA,
   IDE;
 
-  /** As users, Proxmox and OpenStack write it. */
+  /** Returns the lower-case name that users, Proxmox and OpenStack use. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

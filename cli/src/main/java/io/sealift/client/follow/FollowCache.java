@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The directory of one entry. It holds the disks of the last version, so that the next one needs
+ * The cache directory of one {@link FollowEntry}. It holds the disks of the last version, so that the next one needs
  * only its changes. One thread uses it.
  */
 public record FollowCache(Path directory, FollowEntry entry) {
@@ -27,10 +27,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
 
   private static final String QCOW2 = ".qcow2";
 
-  /**
-   * Creates the directory. Checked before, because creating it follows links, and after, because
-   * another user may have been faster.
-   */
+  /** Creates the cache directory. For root, its ownership is checked before, because creation follows symlinks, and after, because another user may win the race. */
   public static FollowCache create(Path directory, FollowEntry entry) throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
     RootPaths.requireOnlyRoot(directory, "the cache", advice);
@@ -39,7 +36,9 @@ public record FollowCache(Path directory, FollowEntry entry) {
     return new FollowCache(directory, entry);
   }
 
-  /** Keeps other passes of the entry out until the result is closed. Refuses if one runs. */
+  /** Locks out other passes of this entry until the returned channel is closed. 
+ * @throws CommandFailure with {@code REFUSED} if another pass is running
+ */
   public FileChannel lock() throws IOException, CommandFailure {
     FileChannel lock =
         FileChannel.open(
@@ -56,16 +55,14 @@ public record FollowCache(Path directory, FollowEntry entry) {
     return directory.resolve(ImageNames.diskName(entry.name(), number) + QCOW2);
   }
 
-  /** Returns an empty directory, which goes when the template is added. */
+  /** Returns an empty scratch directory, which is deleted once the template is added. */
   static Path scratch(Path directory) throws IOException {
     Directories.delete(directory.resolve(SCRATCH));
     return Files.createDirectory(directory.resolve(SCRATCH));
   }
 
-  /**
-   * Refuses a version that does not fit. If it would fit without the older disks, they go, because
-   * the site's network is cheaper than a host that stays behind.
-   *
+  /** Ensures that the cache has space for a version. Evicts the older disks if that suffices: a full download is better than an outdated host.
+ *
    * @param scratchBytes the platform's own files
    */
   void makeRoom(NewTemplate template, long scratchBytes) throws IOException {
@@ -88,10 +85,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
     return Room.in(directory, "the cache " + directory, neededBytes);
   }
 
-  /**
-   * After a failure, half a disk saves the next pass some work. It stays only if others do not need
-   * its space.
-   */
+  /** Cleans up after a failed pass. Partial downloads are kept for resuming, unless free space is down to the reserve. */
   void afterFailure() throws IOException {
     Directories.delete(directory.resolve(SCRATCH));
     if (!room(1).suffices(entry)) {
@@ -99,7 +93,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
     }
   }
 
-  /** Deletes all but the complete disks of an image with this number of them. */
+  /** Deletes partial files, and all cached disks beyond the first {@code disks}. */
   void tidy(int disks) throws IOException {
     deleteUnfinished();
     List<Path> wanted = IntStream.range(0, disks).mapToObj(this::disk).toList();
@@ -127,10 +121,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
     }
   }
 
-  /**
-   * Waits until no other entry of this user writes disks. Otherwise, each of them could find enough
-   * space for itself alone. Closing the result ends the turn.
-   */
+  /** Takes the lock that serializes disk writes of this user's entries, so that they cannot count on the same free space. Closing the channel releases it. */
   FileChannel awaitTurn(Notes notes) throws IOException {
     FileChannel turn =
         FileChannel.open(

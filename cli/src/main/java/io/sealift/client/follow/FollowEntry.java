@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * One name that a host keeps equal to a region's latest version.
+/** The settings of one {@code image follow} subscription: which image a host tracks in which region, and where its template goes.
  *
  * @param image as {@code web} or {@code ACCOUNT/web}
  * @param name the name on the platform: letters, digits, dots and hyphens
@@ -49,12 +48,14 @@ public record FollowEntry(
     return name + "-" + kind;
   }
 
-  /** As {@code proxmox:local-lvm}. */
+  /** Returns the platform with its storage, repository or program, such as {@code proxmox:local-lvm}. */
   public String destination() {
     return place.isEmpty() ? kind : kind + ":" + place;
   }
 
-  /** Returns the entry's platform, and calls no program yet. */
+  /** Returns the entry's platform, and calls no program yet. 
+ * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support {@code --bus}
+ */
   public Platform platform(HostPrograms programs, Notes notes) throws CommandFailure {
     if (bus.isPresent() && !List.of("proxmox", "glance").contains(kind)) {
       throw CommandFailure.usage(
@@ -84,10 +85,7 @@ public record FollowEntry(
     return new Mark(image, version, name, hash.substring(0, 16), seen);
   }
 
-  /**
-   * Returns an object's mark if this entry has created the object. Refuses another object that has
-   * the entry's name.
-   */
+  /** Returns a platform object's ownership tag if this entry created the object. Fails if a foreign object uses the entry's template name. */
   Optional<Mark> own(Optional<Mark> found, boolean hasName, String object) throws CommandFailure {
     Optional<Mark> own = found.filter(this::hasMade);
     if (hasName && own.isEmpty()) {

@@ -22,10 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Makes a platform agree with a region, once. Each step leaves a state from which the next pass can
- * continue, and the name moves only to a complete template. One thread uses it.
- */
+/** One reconciliation pass: updates a platform's template to the region's latest version. The next pass can resume after any step, and the template name moves only to a complete template. Not thread-safe. */
 public final class FollowPass {
   private final FollowEntry entry;
   private final Platform platform;
@@ -37,7 +34,7 @@ public final class FollowPass {
   /** Why an unfinished template is still there. */
   private Optional<String> unfinished = Optional.empty();
 
-  /** The ids of the templates that have stayed. A pass tries each once. */
+  /** The ids of the templates that this pass could not remove, and will not try again. */
   private final Set<String> stayed = new HashSet<>();
 
   /** The region that a pass reads. */
@@ -53,9 +50,8 @@ public final class FollowPass {
     List<Path> export(ImageJson image) throws IOException, InterruptedException, CommandFailure;
   }
 
-  /**
-   * Changes nothing yet.
-   *
+  /** Prepares a pass without running it.
+ *
    * @param version the one that the platform had after the last pass
    * @param notes gets a line for each change
    */
@@ -67,9 +63,7 @@ public final class FollowPass {
     this.notes = notes;
   }
 
-  /**
-   * Returns the version that had the name when the platform last answered, also after a failure.
-   */
+  /** Returns the version of the platform's current template, as last seen. Valid after a failed pass, too. */
   public Optional<Integer> version() {
     return version;
   }
@@ -82,7 +76,11 @@ public final class FollowPass {
     return wasRefused;
   }
 
-  /** Refuses an offer that is older than a decision that this host has seen. */
+  /** Adds the latest version's template if needed, makes it current, and prunes old ones.
+ *
+ * @throws OlderOfferException if the site's offer is outdated, or an unjustified rollback
+ *
+ * @throws NoRoomException if the cache or the platform lacks the space */
   public void run(Source source, SeenDecisions seen)
       throws IOException, InterruptedException, CommandFailure {
     List<Template> present = completeTemplates();
@@ -96,7 +94,7 @@ public final class FollowPass {
                     new IOException(
                         "%s is no name of a released version".formatted(entry.image())));
     if (!seen.admit(latest, history, present)) {
-      // The region may have lost the host's version with its disk.
+      // The region is behind the host, perhaps after losing its disk. Keep the host's template.
       cache.tidy(SnapshotGeometry.MAX_DISKS);
       return;
     }
@@ -127,7 +125,7 @@ public final class FollowPass {
     removeUnwanted(others, mark.version(), history, true);
   }
 
-  /** Precedes each change, also a return to a template that is still there. */
+  /** Verifies the image's digest, and its signature if required. Runs before every change, including a rollback to an existing template. */
   private void requireTrusted(ImageJson image) throws IOException, CommandFailure {
     DigestCheck.require(entry.image(), image);
     if (entry.trust().isPresent()) {
@@ -137,7 +135,7 @@ public final class FollowPass {
     }
   }
 
-  /** Removes what a killed pass has left, and returns the other templates. */
+  /** Removes the incomplete templates of a killed pass, and returns the complete ones. */
   public List<Template> completeTemplates()
       throws IOException, InterruptedException, CommandFailure {
     List<Template> complete = new ArrayList<>();
@@ -153,7 +151,7 @@ public final class FollowPass {
     return complete;
   }
 
-  /** Removes the templates that are not kept even if the new one is never added. */
+  /** Frees space by removing templates that are obsolete whether or not the new one is added. */
   private interface Pruning {
     void run() throws InterruptedException;
   }
@@ -166,7 +164,7 @@ public final class FollowPass {
               .formatted(mark.source(), image.disks().size(), entry.kind()));
     }
     if (unfinished.isPresent()) {
-      // Each pass would leave another one.
+      // Stop while an incomplete template cannot be removed, or each pass could leak another one.
       throw new IOException(unfinished.get());
     }
     NewTemplate template = new NewTemplate(mark, image.build().orElseThrow(), source.sizes(image));
@@ -174,13 +172,13 @@ public final class FollowPass {
       try {
         writing.requireRoom();
       } catch (NoRoomException e) {
-        // Only now, because a command with a mistake in its options should change nothing.
+        // Prune early only if space is short, so that a command with bad options changes nothing.
         pruning.run();
         writing.requireRoom();
       }
       platform.add(template, writing);
     } catch (IOException | CommandFailure e) {
-      // The platform's storage may be full, and its VMs need the space before the next pass.
+      // Clean up at once: the storage may be full, and running VMs cannot wait for the next pass.
       try {
         cache.afterFailure();
         var unused = completeTemplates();
@@ -192,10 +190,7 @@ public final class FollowPass {
     return completeTemplates();
   }
 
-  /**
-   * Writes the disks in this entry's turn. The turn lasts as long as it uses space that was
-   * counted.
-   */
+  /** Writes the disks under the lock that all entries share, and holds it until the checked free space has been used. */
   private final class Writing implements Platform.DiskFiles, AutoCloseable {
     private final NewTemplate template;
     private final Platform.DiskFiles export;
@@ -211,7 +206,7 @@ public final class FollowPass {
       cache.makeRoom(template, platform.scratchBytes(template));
     }
 
-    /** Returns whether the platform reports its space. */
+    /** Checks the platform's free space. Returns false if the platform does not report it. */
     private boolean requireRoomOnPlatform()
         throws IOException, InterruptedException, CommandFailure {
       Optional<Room> room = platform.room(template);
@@ -226,7 +221,7 @@ public final class FollowPass {
       turn = Optional.of(cache.awaitTurn(notes));
       cache.makeRoom(template, platform.scratchBytes(template));
       List<Path> disks = export.write();
-      // The download has taken time, and the cache may be on the platform's disk.
+      // Check the space again: time has passed, and the cache may share the platform's disk.
       if (!requireRoomOnPlatform() && platform.scratchBytes(template) == 0) {
         close();
       }
@@ -243,7 +238,9 @@ public final class FollowPass {
   }
 
   /**
-   * @param hasLatest whether the latest version's template is there. Until then, another one of it
+   * Removes templates that are replaced, withdrawn, or beyond the number to keep.
+ *
+ * @param hasLatest whether the latest version's template is there. Until then, another one of it
    *     stays
    */
   private void removeUnwanted(
@@ -267,7 +264,7 @@ public final class FollowPass {
     }
   }
 
-  /** A refusal fails no pass: the name is right, and a later pass tries again. */
+  /** Removes a template unless it is in use. A failure is only a warning, because a later pass retries. */
   private void remove(Template template, String why) throws InterruptedException {
     if (stayed.contains(template.id())) {
       return;

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The entries that systemd repeats on this host. Each has a description, and a script that makes
+ * Manages the systemd timers of {@code image follow}. Each has a description, and a script that makes
  * one pass. Only root can read them, because a script can hold an access key.
  */
 public final class FollowTimers {
@@ -28,7 +28,7 @@ public final class FollowTimers {
   private static final Path UNITS = Path.of("/etc/systemd/system");
   private static final String UNIT = "sealift-follow@";
 
-  /** The variable by which a timer's script marks its passes. Only they wait after a failure. */
+  /** The variable that a timer's script sets. Only passes with it back off after a failure. */
   public static final String BY_TIMER = "SEALIFT_BY_TIMER";
 
   /** These variables name files that root runs, or that say which servers it trusts. */
@@ -56,7 +56,9 @@ public final class FollowTimers {
     return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNITS);
   }
 
-  /** Fails for a user who is not root, if there are any. */
+  /** Returns all entries that have a timer.
+ *
+ * @throws IOException if timers exist and the user is not root */
   public static List<Saved> all() throws IOException {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
@@ -148,7 +150,7 @@ public final class FollowTimers {
     return UNITS.resolve(unit(entry) + ".service.d").resolve("50-sealift-limits.conf");
   }
 
-  /** Returns the limits that the entry's platform allows, beside those of all entries. */
+  /** Returns the systemd hardening directives for the entry's platform, which add to those of the shared unit. */
   private static String limits(FollowEntry entry, HostPrograms programs) {
     if (entry.kind().equals(FollowEntry.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"
@@ -181,7 +183,7 @@ public final class FollowTimers {
       throws IOException, InterruptedException {
     programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
     programs.run("systemctl", "stop", unit(entry) + ".service");
-    // With a pattern, it also succeeds if no pass has failed.
+    // With a glob, reset-failed also succeeds if the unit never failed.
     programs.run("systemctl", "reset-failed", unit(entry) + ".service*");
     Files.deleteIfExists(limitsOf(entry));
     // The directory stays if the user has edited the unit.

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Images of OpenStack, through {@code openstack}. It finds its cloud by the variables OS_*. */
+/** Manages OpenStack Glance images through the {@code openstack} program, which reads its credentials from {@code OS_*}. */
 record Glance(FollowEntry entry, HostPrograms programs) implements Platform {
   private static final Set<String> UNFINISHED =
       Set.of("queued", "saving", "uploading", "importing", "killed");
@@ -57,7 +57,7 @@ record Glance(FollowEntry entry, HostPrograms programs) implements Platform {
       boolean isComplete = !UNFINISHED.contains(image.status());
       entry
           .own(
-              Mark.in(String.join(" ", image.tags()), image.id()).filter(any -> isOwn),
+              isOwn ? Mark.in(String.join(" ", image.tags()), image.id()) : Optional.empty(),
               hasName,
               "the image %s with the name %s".formatted(image.id(), entry.name()))
           .ifPresent(mark -> found.add(new Template(image.id(), mark, isComplete, hasName)));

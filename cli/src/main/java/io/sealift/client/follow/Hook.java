@@ -31,7 +31,7 @@ record Hook(FollowEntry entry, HostPrograms programs) implements Platform {
     Mark mark = template.mark();
     Build build = template.build();
     List<Path> disks = files.write();
-    // A run that fails may have done half of its work, so a rollback must call the program, too.
+    // Forget the last success first: a failed run may be half done, so a rollback must call the program again.
     Files.deleteIfExists(succeeded());
     programs.runHook(
         entry.place(),

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * @param directory private to one entry; the programs start in it
  */
 public record HostPrograms(Path directory, Map<String, String> environment) {
-  /** Cron's {@code PATH} lacks these, and {@code qm} is in one of them. */
+  /** Directories to append to {@code PATH}, because cron's lacks the one with {@code qm}. */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
 
@@ -33,7 +33,7 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
           "skopeo",
           "(AWS|AZURE|GOOGLE|REGISTRY)_.*|(?i:.*_proxy)");
 
-  /** Proxmox prints its cause, a status and its usage. Python prints its cause last. */
+  /** How many final output lines an error quotes. Proxmox prints a status and its usage after the cause. */
   private static final int QUOTED_LINES = 5;
 
   private static final int QUOTED_LINE_CHARS = 160;
@@ -57,7 +57,9 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
     }
   }
 
-  /** Returns the output of a program that succeeds. A failure quotes the end of its errors. */
+  /** Runs a program, and returns its standard output.
+ *
+ * @throws IOException if the program is missing or exits with an error; the message quotes its last lines */
   public String run(String... words) throws IOException, InterruptedException {
     return run(List.of(words)).out();
   }
@@ -66,7 +68,7 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
     String needed = NEEDED_SECRETS.getOrDefault(words.get(0), "");
     Process process =
         builder(words, name -> !Subprocesses.isSecret(name) || name.matches(needed)).start();
-    // Not files: a rollback must also work on a full disk.
+    // Capture the output in memory, because a rollback must also work on a full disk.
     PipeText out = new PipeText(process.getInputStream());
     PipeText errors = new PipeText(process.getErrorStream());
     int code = await(process);
@@ -103,8 +105,7 @@ public record HostPrograms(Path directory, Map<String, String> environment) {
   }
 
   /**
-   * Returns the absolute path of a program, as a shell would find it. Root gets none that another
-   * user can replace.
+   * Returns the absolute path of a program, as a shell would find it. For root, it never returns a program that another user could replace.
    */
   public Path find(String program) throws IOException {
     return Subprocesses.find(program, searchPath());

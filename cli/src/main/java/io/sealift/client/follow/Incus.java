@@ -56,7 +56,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     List<Template> found = new ArrayList<>();
     for (IncusImage image : images()) {
       boolean hasName = image.has(entry.name());
-      // Incus lists an image only when it has all of it.
+      // Every listed image is complete, because Incus hides unfinished imports.
       entry
           .own(image.mark(), hasName, "an image with the alias " + entry.name())
           .ifPresent(mark -> found.add(new Template(image.fingerprint(), mark, true, hasName)));
@@ -64,7 +64,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     return found;
   }
 
-  /** Incus keeps images in a volume that its user has named, or else in its own directory. */
+  /** Checks the space in Incus's configured images volume, or else in its local data directory. */
   @Override
   public Optional<Room> room(NewTemplate template) throws IOException, InterruptedException {
     String volume =
@@ -145,10 +145,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     }
   }
 
-  /**
-   * Gives an image its profile, and the user's profiles and visibility of the image that had the
-   * name. An image cannot set a VM's firmware or its devices, but can name a profile that does.
-   */
+  /** Assigns Sealift's profile to an image, and copies the previous image's other profiles and visibility. Only a profile can set a VM's firmware and devices. */
   private void arrange(IncusImage image, IncusImage before)
       throws IOException, InterruptedException {
     Map<String, String> properties = image.properties().orElse(Map.of());
@@ -158,7 +155,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     // Later profiles win, so Sealift's takes the place of its predecessor.
     profiles.replaceAll(name -> name.startsWith(BIOS) || name.startsWith(UEFI) ? own : name);
     profiles.add(own);
-    // The field is called "public", which no record can name.
+    // Parse the text output, because "public" cannot be a Java record component.
     boolean isPublic =
         programs
             .run("incus", "image", "show", "--project=default", before.fingerprint())
@@ -196,7 +193,7 @@ record Incus(FollowEntry entry, HostPrograms programs) implements Platform {
     programs.run("incus", "query", "--request", method, "--data", ApiJson.line(body), path);
   }
 
-  /** Incus deletes an image with all its aliases, also those that users have added. */
+  /** Keeps an image that has a user's alias, because deleting it would delete that alias. */
   @Override
   public Optional<String> whyKept(Template template) throws IOException, InterruptedException {
     return image(images(), template).aliases().orElse(List.of()).stream()

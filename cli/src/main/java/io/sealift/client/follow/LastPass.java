@@ -33,12 +33,12 @@ public record LastPass(
     Optional<Instant> reportedAt) {
   private static final String FILE = "last.json";
 
-  /** Each report costs some kilobytes on a link that may be metered, so few repeat a result. */
+  /** How often an unchanged result is reported again; rarely, because the link may be metered. */
   private static final Duration REPEAT = Duration.ofHours(1);
 
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(15);
 
-  /** Empty before the first pass. A damaged file counts as none. */
+  /** Reads the last pass's result. Empty if the file is missing or damaged. */
   public static Optional<LastPass> in(Path directory) {
     try {
       return Optional.of(
@@ -48,10 +48,7 @@ public record LastPass(
     }
   }
 
-  /**
-   * Returns a result that follows the last one. A user's command starts the count of failures
-   * again.
-   */
+  /** Builds a new pass's result, counting consecutive failures. A manual run resets the count. */
   public static LastPass after(
       Optional<LastPass> last,
       HostReport report,
@@ -60,13 +57,13 @@ public record LastPass(
       boolean hasFailed,
       boolean byTimer) {
     Optional<LastPass> same = last.filter(pass -> pass.wanted.equals(wanted));
-    int before = same.filter(pass -> byTimer).map(LastPass::failures).orElse(0);
+    int before = byTimer ? same.map(LastPass::failures).orElse(0) : 0;
     Optional<Instant> reportedAt =
         same.filter(pass -> gist(pass.report).equals(gist(report))).flatMap(LastPass::reportedAt);
     return new LastPass(report, now, wanted, hasFailed ? before + 1 : 0, byTimer, reportedAt);
   }
 
-  /** An error with another id or amount is no news. */
+  /** Strips ids and amounts from a report's error, so that repetitions of one error compare equal. */
   private static HostReport gist(HostReport report) {
     return new HostReport(
         report.image(),

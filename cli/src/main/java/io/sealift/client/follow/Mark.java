@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Says that Sealift has created an object, and from what. Clones inherit the text of their
+ * An ownership tag: text on a platform's template that records that Sealift created it, and from which version. Clones inherit the text of their
  * template, so the text also names something that a clone does not inherit, such as a UUID.
  *
  * @param image as the user has named it, without a version
@@ -21,7 +21,7 @@ public record Mark(String image, int version, String name, String content, Decis
           "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
               + " seen ([0-9]{1,18})-([0-9]{1,18})");
 
-  /** Returns the mark in a text, if it was written for this object. */
+  /** Parses the ownership tag in a text. Ignores tags of other objects, such as one that a clone inherited. */
   static Optional<Mark> in(String text, String object) {
     return TEXT.matcher(text)
         .results()
@@ -42,10 +42,7 @@ public record Mark(String image, int version, String name, String content, Decis
         .formatted(source(), name, content, object, seen.journal(), seen.sequence());
   }
 
-  /**
-   * Refuses numbers of the head office that {@link #in} would not read back. Each pass would then
-   * add another template, and remove none.
-   */
+  /** Checks that the tag can be parsed back. With out-of-range numbers from the head office, each pass would add a template that it cannot recognize. */
   void requireReadable() throws IOException {
     if (!in(text("object"), "object").equals(Optional.of(this))) {
       throw new IOException(
@@ -61,12 +58,12 @@ public record Mark(String image, int version, String name, String content, Decis
         && content.equals(other.content);
   }
 
-  /** As {@code web:7}. */
+  /** Returns the image's name and version, such as {@code web:7}. */
   String source() {
     return image + ":" + version;
   }
 
-  /** Names a template that is not the current one, as {@code web.v7}. Users call VMs web-7. */
+  /** Names a template that is not the current one, as {@code web.v7}. The form {@code web-7} would clash with typical VM names. */
   String numberedName() {
     return name + ".v" + version;
   }

@@ -2,7 +2,7 @@ package io.sealift.client.follow;
 
 import java.io.IOException;
 
-/** A new template would take the space that others need. Nothing of it was written there. */
+/** Thrown before writing if a new template would not leave the reserved space free. */
 public final class NoRoomException extends IOException {
   NoRoomException(String message) {
     super(message);

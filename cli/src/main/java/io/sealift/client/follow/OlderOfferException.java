@@ -2,7 +2,7 @@ package io.sealift.client.follow;
 
 import java.io.IOException;
 
-/** A site offers a version that no known decision justifies. The host keeps its templates. */
+/** Thrown if a site offers an outdated version without a signed rollback, which may be a replay attack. The host keeps its templates. */
 public final class OlderOfferException extends IOException {
 
   OlderOfferException(String message) {

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 final class PipeText {
   private static final Logger LOGGER = LoggerFactory.getLogger(PipeText.class);
 
-  /** The list of a large cloud's images has a few MiB. */
+  /** Caps the captured output. Even a large cloud's image list has only a few MiB. */
   private static final int MAX_BYTES = 64 << 20;
 
-  /** A process that the program leaves running may keep the pipe open for ever. */
+  /** How long to keep reading after the program exits. A surviving child process may never close the pipe. */
   private static final Duration AFTER_EXIT = Duration.ofSeconds(5);
 
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -6,10 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A program that keeps templates. It holds all state, so a pass that was killed needs no record of
- * its own. One thread uses an instance.
- */
+/** A virtualization platform that stores VM templates, such as Proxmox or Incus. The platform holds all state, so a killed pass needs no recovery log. Not thread-safe. */
 public interface Platform {
   /**
    * A template or image on the platform that Sealift has created for this entry. Sealift knows it
@@ -24,25 +21,22 @@ public interface Platform {
   /** Writes the disks of a new template into the cache. */
   @FunctionalInterface
   interface DiskFiles {
-    /**
-     * Returns qcow2 files, the system disk first. Refuses if the cache or the platform lacks the
-     * space now.
-     */
+    /** Downloads the disks, and returns their qcow2 files, the system disk first.
+ *
+ * @throws NoRoomException if the cache or the platform lacks the space */
     List<Path> write() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /**
-   * Finds the mistakes in an entry that a pass with nothing to do would not meet. Changes nothing.
-   */
+  /** Validates the entry against the platform without changing anything. An up-to-date pass would not notice such mistakes. */
   default void check() throws IOException, InterruptedException, CommandFailure {}
 
   /**
-   * Returns the entry's templates, and changes nothing. Refuses if another template uses the
-   * entry's name.
-   */
+   * Returns the entry's templates, and changes nothing. 
+ * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
+ */
   List<Template> list() throws IOException, InterruptedException, CommandFailure;
 
-  /** Returns the platform's room for a new template. Empty if it reports no free space. */
+  /** Returns the needed and the free space for a new template. Empty if the platform does not report its space. */
   default Optional<Room> room(NewTemplate template)
       throws IOException, InterruptedException, CommandFailure {
     return Optional.empty();
@@ -53,29 +47,24 @@ public interface Platform {
     return 0;
   }
 
-  /**
-   * Adds a template without the entry's name. A kill must leave no object without the mark.
-   *
+  /** Adds a template, but does not make it current. Every object must carry its ownership tag from the start, in case the process is killed.
+ *
    * @param disks should be called last, so that a mistake shows before the download
    */
   void add(NewTemplate template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure;
 
-  /**
-   * Moves the entry's name from the other templates that have it to a complete one. What the user
-   * has arranged for the name moves with it, such as tags and rights.
-   */
+  /** Makes a complete template the current one: moves the entry's name to it from {@code others}, along with the user's tags and permissions. */
   void point(Template wanted, List<Template> others) throws IOException, InterruptedException;
 
-  /**
-   * Says why a complete template without the name must stay. It only reads, so it adds nothing to a
-   * log.
-   */
+  /** Returns why an old template must not be removed, if so. Unlike a refused removal, this check adds nothing to the platform's log. */
   default Optional<String> whyKept(Template template) throws IOException, InterruptedException {
     return Optional.empty();
   }
 
-  /** Fails if the platform refuses. */
+  /** Deletes a template.
+ *
+ * @throws IOException if the platform refuses */
   void remove(Template template) throws IOException, InterruptedException;
 
   default boolean takesSeveralDisks() {

@@ -36,7 +36,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
    */
   private static final Duration LONGEST_PASS = Duration.ofHours(6);
 
-  /** How often two nodes may give way to each other. */
+  /** Limits the retries when two nodes race to create the same template. */
   private static final int MAX_TRIES = 5;
 
   @Override
@@ -52,7 +52,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
     for (ProxmoxVm vm : visible()) {
       // Only templates are looked up by their names, so a user's VM may have the same one.
       boolean hasName = vm.isTemplate() && vm.option("name").equals(entry.name());
-      // Only its own node can tell whether an unfinished one is still being made.
+      // Skip other nodes' unfinished VMs: their import may still be running.
       if (!vm.isUnfinished() || isLocal(vm)) {
         entry
             .own(
@@ -92,7 +92,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
     return visible;
   }
 
-  /** Each pass needs this, so it asks {@code pvesh} only about a type that it does not know. */
+  /** Whether nodes share the storage. Calls the slow {@code pvesh} only for unknown types. */
   private boolean isShared() throws IOException, InterruptedException {
     Map<String, String> options = files.storage(entry.place());
     return switch (options.getOrDefault(ProxmoxFiles.TYPE, "")) {
@@ -125,7 +125,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
     if (!isMaking && awaitOtherNodes(template.mark())) {
       return Optional.empty();
     }
-    // The user's disks come with the VM, so the storage's numbers include them from then on.
+    // Disks from --set are allocated with the VM, so then they count as used already.
     long addedBytes = isMaking ? 0 : hardware.addedDiskBytes();
     return Optional.of(
         ProxmoxStorage.of(entry.place(), programs)
@@ -235,7 +235,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
   private void fill(String id, ProxmoxHardware hardware, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure {
     var unused = qm("set", id, hardware.drives(disks.write()));
-    // It also exits with 0 when its task fails, at any of the disks.
+    // Verify the result: 'qm template' exits with 0 even if a disk's conversion fails.
     String reason = qm("template", id, Map.of()).reason();
     ProxmoxVm vm = files.vm(id);
     boolean hasBases = ProxmoxStorage.of(entry.place(), programs).hasBases();
@@ -252,10 +252,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
     }
   }
 
-  /**
-   * The pool and the tags move first, because after a kill, only the name says which template had
-   * them.
-   */
+  /** Moves the pool and tags before the name, which alone marks their source after a crash. */
   @Override
   public void point(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
@@ -269,7 +266,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
       ProxmoxVm old = files.vm(other.id());
       String name = other.mark().numberedName();
       if (files.isOffline(old.node())) {
-        // It cannot be cloned now, so it must not hold up a release or a rollback.
+        // An offline node's template cannot be cloned, so it must not block the update.
         notes.warn(
             "the template %s keeps the name %s too, until its node %s is back"
                 .formatted(old.id(), entry.name(), old.node()));
@@ -347,7 +344,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
                   List.of("pvesh", "delete", "/nodes/%s/qemu/%s".formatted(vm.node(), vm.id())),
                   Map.of())
               .reason();
-      // It also exits with 0 when its task fails.
+      // Verify the result: pvesh exits with 0 even if its task fails.
       if (files.vms().stream().anyMatch(left -> left.id().equals(vm.id()))) {
         throw new IOException("node %s has not removed it: %s".formatted(vm.node(), reason));
       }
@@ -359,7 +356,7 @@ record Proxmox(FollowEntry entry, HostPrograms programs, ProxmoxFiles files, Not
     return true;
   }
 
-  /** {@code qm} knows only the VMs of this node. {@code pvesh} passes a request on to theirs. */
+  /** Sets a VM's options: with {@code qm} on this node, or with {@code pvesh} on another. */
   private void set(ProxmoxVm vm, Map<String, String> options)
       throws IOException, InterruptedException {
     String remote = "/nodes/%s/qemu/%s/config".formatted(vm.node(), vm.id());

@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Reads the configuration of a Proxmox cluster from its shared file system. That takes no time,
- * while each question to {@code pvesh} takes two seconds. It is also current for the other nodes,
- * while their list of resources is not.
+ * Reads the configuration of a Proxmox cluster from its shared file system. This is faster than {@code pvesh}, which takes two seconds per call, and has stale data about other nodes.
  */
 record ProxmoxFiles(Path root) {
   static final Path USUAL = Path.of("/etc/pve");

@@ -13,11 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The devices of a new template on Proxmox, as options of {@code qm}. The entry's settings win.
- * Calls nothing.
+ * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set} override the defaults.
  */
 record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
-  /** Sealift finds its templates by some of these. The others would create no empty, stopped VM. */
+  /** Options that {@code --set} must not change: they identify Sealift's templates, or would prevent creating an empty, stopped VM. */
   private static final Set<String> OWN =
       Set.of(
           "name",
@@ -32,7 +31,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
           "unique",
           "protection");
 
-  /** The numbers that Proxmox has on each bus. */
+  /** How many disks Proxmox allows on each bus. */
   private static final Map<DiskBus, Integer> SLOTS =
       Map.of(DiskBus.SCSI, 31, DiskBus.VIRTIO, 16, DiskBus.SATA, 6, DiskBus.IDE, 4);
 
@@ -66,7 +65,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     checkBootOrder();
   }
 
-  /** Proxmox would refuse it only with the disks, after the download. */
+  /** Validates {@code --set boot} early. Proxmox would reject it only after the download. */
   private void checkBootOrder() throws CommandFailure {
     Set<String> devices = new TreeSet<>(machine().keySet());
     devices.addAll(diskSlots());
@@ -101,7 +100,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     return SLOTS.getOrDefault(bus, 0);
   }
 
-  /** Windows has drivers for virtio only if somebody has installed them. */
+  /** Returns the disks' bus. Windows defaults to SATA, because it has no built-in virtio drivers. */
   private DiskBus bus() {
     return entry.bus().orElse(template.isWindows() ? DiskBus.SATA : DiskBus.SCSI);
   }
@@ -117,10 +116,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     return entry.settings().values().stream().noneMatch(value -> value.contains(":cloudinit"));
   }
 
-  /**
-   * The guest has a driver for the bus of its disks. With UEFI, Debian's cloud kernel does not see
-   * the usual {@code ide2}. Virtio block devices cannot be CD drives.
-   */
+  /** Picks a free slot for the cloud-init drive, on the disks' bus if that supports CD drives. The usual {@code ide2} is invisible to Debian's cloud kernel under UEFI. */
   private Optional<String> cloudInitSlot() {
     DiskBus forVirtio = template.isWindows() ? DiskBus.SATA : DiskBus.SCSI;
     DiskBus bus = bus() == DiskBus.VIRTIO ? forVirtio : bus();
@@ -130,7 +126,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
         .findFirst();
   }
 
-  /** All options that allocate nothing of Sealift's. */
+  /** Returns the options for {@code qm create}, without the volumes that Sealift adds later. */
   Map<String, String> machine() {
     Map<String, String> options = new TreeMap<>();
     // Newer guests, such as RHEL 9, do not boot on the default processor of qm.
@@ -159,12 +155,12 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
       options.put("machine", bus() == DiskBus.IDE ? "pc" : "q35");
     }
     options.putAll(entry.settings());
-    // It names disks, so it comes with them.
+    // The boot order refers to disks, so it is set later, together with them.
     options.remove("boot");
     return options;
   }
 
-  /** The volumes beside the disks. Each takes a few MiB. */
+  /** Returns the options for the cloud-init, EFI and TPM volumes. Each takes a few MiB. */
   Map<String, String> smallVolumes() {
     Map<String, String> volumes = new TreeMap<>();
     if (needsCloudInit()) {

@@ -73,7 +73,7 @@ record ProxmoxStorage(
         total.orElse(0L));
   }
 
-  /** Whether zeros take no space. If that is not certain, they count. */
+  /** Whether the storage is known to be thin-provisioned. */
   private boolean isThin(Map<String, String> options) {
     return switch (type) {
       case "lvmthin", "rbd", "btrfs" -> true;

@@ -25,10 +25,7 @@ record ProxmoxVm(
     Map<String, String> options,
     String text,
     Instant changedAt) {
-  /**
-   * {@code qm template} sets its flag before it converts the disks, so this line of the description
-   * ends later. No user's note has the same words.
-   */
+  /** The description line that marks an import in progress. The template flag is no proof of completion, because {@code qm template} sets it before converting the disks. */
   static final String UNFINISHED = "unfinished import of Sealift";
 
   private static final Pattern DRIVE =
@@ -53,10 +50,7 @@ record ProxmoxVm(
     return new ProxmoxVm(node, id, String.join("\n", description), options, text, changedAt);
   }
 
-  /**
-   * What a mark names. A clone can get the number of a deleted template, but always gets a new
-   * UUID. A restored backup keeps the UUID, but usually gets another number.
-   */
+  /** Identifies a VM in an ownership tag. It needs both parts: a clone may reuse a deleted template's number, and a restored backup keeps the UUID. */
   static String object(String id, String uuid) {
     return id + "/" + uuid;
   }

@@ -30,7 +30,7 @@ record Registry(FollowEntry entry, HostPrograms programs) implements Platform {
   private record Blob(String mediaType, String digest, long size) {}
 
   private record Manifest(Optional<Blob> config, Optional<Map<String, String>> annotations) {
-    /** An image that is built from this one can inherit its annotations, but not its config. */
+    /** Returns the ownership tag. It is bound to the config's digest, because derived images can inherit annotations. */
     Optional<Mark> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
       return config.flatMap(blob -> Mark.in(text, blob.digest()));
@@ -66,7 +66,7 @@ record Registry(FollowEntry entry, HostPrograms programs) implements Platform {
         tags.contains(LATEST) ? entry.own(mark(LATEST), true, address(LATEST)) : Optional.empty();
     List<Template> found = new ArrayList<>();
     for (String tag : tags.stream().filter(each -> each.matches("[0-9]+")).toList()) {
-      // A push writes the tag last.
+      // A tagged image is complete, because a push writes the tag last.
       entry
           .own(mark(tag), false, tag)
           .filter(mark -> tag.equals(Integer.toString(mark.version())))
@@ -76,7 +76,7 @@ record Registry(FollowEntry entry, HostPrograms programs) implements Platform {
     return found;
   }
 
-  /** The layer is a second copy of the disk. */
+  /** Needs space for the OCI layer, which is a second copy of the disk. */
   @Override
   public long scratchBytes(NewTemplate template) {
     return template.fileBytes();
@@ -143,7 +143,7 @@ record Registry(FollowEntry entry, HostPrograms programs) implements Platform {
     copy(address(wanted.id()), LATEST);
   }
 
-  /** A registry deletes an image with all its tags, also those that users have added. */
+  /** Keeps an image that has a user's tag, because deleting it would delete that tag. */
   @Override
   public Optional<String> whyKept(Template template) throws IOException, InterruptedException {
     for (String tag : tags()) {

@@ -3,18 +3,17 @@ package io.sealift.client.follow;
 import io.sealift.client.report.Amounts;
 import java.nio.file.Path;
 
-/**
- * The space that a new template needs in one place, and what that place has. All numbers are bytes.
+/** Compares the bytes that a new template needs with the free bytes of one storage location.
  *
  * @param place as {@code the storage local-lvm}
  */
 public record Room(String place, long neededBytes, long freeBytes, long totalBytes) {
-  /** By default, this part of a place stays free, but at most {@link #MAX_USUAL_RESERVE}. */
+  /** The default reserve is the total size divided by this, but at most {@link #MAX_USUAL_RESERVE}. */
   private static final int USUAL_PARTS = 10;
 
   private static final long MAX_USUAL_RESERVE = 10L << 30;
 
-  /** The room on the file system of a directory that exists. */
+  /** Measures the file system of an existing directory. */
   static Room in(Path directory, String place, long neededBytes) {
     return new Room(
         place,
@@ -23,7 +22,7 @@ public record Room(String place, long neededBytes, long freeBytes, long totalByt
         directory.toFile().getTotalSpace());
   }
 
-  /** The room after this many bytes were deleted. */
+  /** Returns this check as if {@code bytes} more were free. */
   Room afterDeleting(long bytes) {
     return new Room(place, neededBytes, freeBytes + bytes, totalBytes);
   }

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The newest decision about an entry's image that this host has seen. A site's agent can replay
+ * Protects against rollback attacks with a high-water mark: the newest coordinator decision about an image that this host has seen. A site's agent can replay
  * every text that a coordinator has ever signed, so a signature alone must not move a template. One
  * thread uses an instance.
  */
@@ -32,12 +32,12 @@ public final class SeenDecisions {
   /**
    * The content of the file.
    *
-   * @param version the last one that had the name. For a moment, or after a failure, none has it
+   * @param version that of the last current template; needed while a switch or a failure leaves none current
    */
   record Saved(
       String image, DecisionStamp newest, Optional<Integer> version, Optional<Dropped> dropped) {}
 
-  /** The stamps that the user has overruled. They look newer, so a site could replay them. */
+  /** The range of decision stamps that {@code --accept-older} has overruled. They look newer than the accepted one, so a site could otherwise replay them. */
   record Dropped(DecisionStamp after, DecisionStamp upTo) {
     boolean contains(DecisionStamp stamp) {
       return after.isBefore(stamp) && !upTo.isBefore(stamp);
@@ -66,12 +66,12 @@ public final class SeenDecisions {
   }
 
   /**
-   * Returns whether the offered version must get the name; false if the region is only behind the
+   * Returns whether the offered version must become the current template; false if the region is only behind the
    * host. It saves the decision first, so that a site cannot undo it by breaking off the download.
    */
   boolean admit(SiteImage latest, NameHistory history, List<Template> present)
       throws OlderOfferException, UpgradeNeededException {
-    // If a newer release's file counted as none, a site could replay an old decision.
+    // Fail on a file of a newer release. Ignoring it would let a site replay an old decision.
     var unused = new ClientFile<>(file, Saved.class).find();
     DecisionStamp stamp = history.stamp();
     String offer =
@@ -136,7 +136,7 @@ public final class SeenDecisions {
     return saved.flatMap(Saved::dropped);
   }
 
-  /** The marks count too, because the file may be lost, and nodes may share their templates. */
+  /** Returns the newest stamp in the file or in the templates' ownership tags. The file may be lost, and nodes may share templates. */
   private Optional<DecisionStamp> newest(List<Template> present) {
     Stream<DecisionStamp> marked =
         present.stream()
@@ -145,7 +145,7 @@ public final class SeenDecisions {
     return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
   }
 
-  /** Drops all that looks newer than the accepted stamp, but not the future of its own journal. */
+  /** Returns the range of seen stamps that are newer than the accepted one. Future stamps of the accepted journal stay valid. */
   private Optional<Dropped> overrule(Optional<DecisionStamp> newest, DecisionStamp accepted) {
     return Stream.concat(newest.stream(), dropped().map(Dropped::upTo).stream())
         .max(Comparator.naturalOrder())
@@ -161,13 +161,13 @@ public final class SeenDecisions {
     return new DecisionStamp(stamp.journal(), Long.MAX_VALUE);
   }
 
-  /** Notes that the admitted version has got the name. */
+  /** Records the version that has become the current template. */
   void named(int version) {
     Saved before = saved.orElseThrow();
     save(new Saved(before.image(), before.newest(), Optional.of(version), before.dropped()));
   }
 
-  /** A failure is only a warning, because a rollback must also work on a full disk. */
+  /** Saves the state. A failure is only a warning, because a rollback must also work on a full disk. */
   private void save(Saved next) {
     if (saved.equals(Optional.of(next))) {
       return;

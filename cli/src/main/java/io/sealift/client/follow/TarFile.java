@@ -20,7 +20,7 @@ final class TarFile {
   static void write(Path archive, String name, Path content, long owner) throws IOException {
     try (var tar =
         new TarArchiveOutputStream(new BufferedOutputStream(Files.newOutputStream(archive)))) {
-      // The original format ends at 8 GiB.
+      // Plain ustar headers limit a file to 8 GiB.
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       TarArchiveEntry entry = new TarArchiveEntry(name);
       entry.setSize(Files.size(content));

@@ -27,7 +27,7 @@ public final class BootLayout {
   private static final int MBR_PROTECTIVE = 0xee;
   private static final int MBR_ESP = 0xef;
 
-  /** Most firmware also boots from plain FAT, and an extended partition may contain one. */
+  /** MBR partition types that may serve as an EFI system partition: FAT, and extended partitions, which may contain FAT. */
   private static final Set<Integer> MBR_MAYBE_ESP =
       Set.of(0x01, 0x04, 0x06, 0x0b, 0x0c, 0x0e, 0x05, 0x0f, 0x85);
 
@@ -113,7 +113,7 @@ public final class BootLayout {
     Set<Integer> types = new HashSet<>();
     for (int entry = FIRST_ENTRY; entry < SIGNATURE; entry += ENTRY_BYTES) {
       if ((mbr.get(entry) & 0x7f) != 0) {
-        // The first sector of a file system has the same signature, and code or text here.
+        // An invalid boot flag: this may be a file system's boot sector, which has the same signature as an MBR.
         return Table.IN_DOUBT;
       }
       if (mbr.get(entry + 4) != 0 && mbr.getInt(entry + 12) != 0) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The surroundings of one run of a program that reads an untrusted file, so that a defect in the
+ * A bubblewrap sandbox for one run of a program that reads an untrusted file, so that a defect in the
  * program does no damage (decision 0005). The program has no environment, and limits on memory and
  * file size. In the sandbox, it also has no terminal, capabilities, network or other files, and it
  * cannot change its input. Confined to one thread.
@@ -59,7 +59,7 @@ final class Confinement implements AutoCloseable {
         return new Confinement(sandbox, INPUT, Optional.empty());
       }
     }
-    // An open file is no alternative: the program could open it again for writing, through /proc.
+    // Serve the file over NBD. An inherited descriptor could be reopened for writing through /proc.
     ServedInput served = ServedInput.start(input);
     return new Confinement(sandbox(served.socket()), INPUT, Optional.of(served));
   }
@@ -74,10 +74,7 @@ final class Confinement implements AutoCloseable {
     return new Confinement(List.of(), served.socket().toString(), Optional.of(served));
   }
 
-  /**
-   * Empty for a file without a name that root can trust, and for a device, which no read-only mount
-   * protects.
-   */
+  /** Returns the real path to bind-mount. Empty if the file has no safe path, or is a device, which a read-only mount does not protect. */
   private static Optional<Path> nameOf(Path file) {
     try {
       Path name = file.toRealPath();
@@ -141,7 +138,7 @@ final class Confinement implements AutoCloseable {
     return process;
   }
 
-  /** Starts a program that reads no foreign format. It has secrets, so it writes no core dump. */
+  /** Starts a program without the sandbox, for input that needs no parsing. Disables core dumps, because the program holds secrets. */
   static Process startTrusted(List<String> command) throws IOException {
     return withoutEnvironment(
             join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
@@ -149,7 +146,7 @@ final class Confinement implements AutoCloseable {
         .start();
   }
 
-  /** With {@code bwrap --clearenv}, the environment would still be in {@code /proc/1/environ}. */
+  /** Prepares a process with an empty environment. {@code bwrap --clearenv} would leave the variables in {@code /proc/1/environ}. */
   private static ProcessBuilder withoutEnvironment(List<String> command) throws IOException {
     return Subprocesses.builder(command, Map.of(), name -> false);
   }

@@ -65,7 +65,7 @@ public enum FileKind {
   RAR("rar", "unrar x %s", "", at(0, "Rar!\u001a\u0007")),
   GZIP("gzip", "gzip -dc %s > %s", "", at(0, "\u001f\u008b\u0008")),
   XZ("xz", "xz -dc %s > %s", "", at(0, "\u00fd7zXZ\0")),
-  /** A file of pzstd starts with a frame that readers skip. */
+  /** Zstandard. The second magic number is the skippable frame that pzstd writes first. */
   ZSTD("zstd", "zstd -dc %s > %s", "", at(0, "(\u00b5/\u00fd"), at(0, "P*M\u0018")),
   BZIP2("bzip2", "bzip2 -dc %s > %s", "", at(4, "1AY&SY")),
   LZ4("lz4", "lz4 -dc %s > %s", "", at(0, "\u0004\"M\u0018"));
@@ -99,7 +99,7 @@ public enum FileKind {
     return new Mark(offset, bytes);
   }
 
-  /** Returns all kinds that the file has a mark of. */
+  /** Returns all kinds with a magic number that the file matches. */
   static List<FileKind> of(ImageBytes file) throws IOException, ImageRefusedException {
     List<FileKind> kinds = new ArrayList<>();
     for (FileKind kind : values()) {

@@ -22,7 +22,7 @@ record ImageBytes(ImageBytes.Source source, long start, long size) {
     this(channel::read, start, size);
   }
 
-  /** A failed read throws an {@code IOException} with the failure's message. */
+  /** Adapts a disk's bytes, converting read failures to {@link IOException}. */
   static ImageBytes of(FileDisk.Bytes disk) {
     Source source =
         (into, position) -> {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * any other program opens the file. A file is refused unless it is known to be harmless. The format
  * is declared by the caller, never guessed.
  *
- * @param allowsTruncated whether it does not look at partition tables
+ * @param allowsTruncated whether a raw disk may be shorter than its partition table says
  */
 public record ImageInspector(boolean allowsTruncated) {
   /**
@@ -36,7 +36,9 @@ public record ImageInspector(boolean allowsTruncated) {
     return inspect(DiskSource.whole(path), declared);
   }
 
-  /** Inspects a part of a file, or all of it. */
+  /** Inspects a part of a file, or all of it. 
+ * @throws ImageRefusedException if it has another format or is not known to be harmless
+ */
   public InspectedImage inspect(DiskSource source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
@@ -95,13 +97,18 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
+/** Checks that a disk's size is supported.
+ * @throws ImageRefusedException unless it is 1 byte to 32 TiB
+ */
   public static void requireSize(long sizeBytes) throws ImageRefusedException {
     refuseIf(
         sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
         "the disk's size must be 1 byte to 32 TiB");
   }
 
-  /** Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk. */
+  /** Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk. 
+ * @throws ImageRefusedException if the disk is empty, too large or truncated
+ */
   public Optional<FileKind> inspectRaw(FileDisk.Bytes disk)
       throws IOException, ImageRefusedException {
     ImageBytes bytes = ImageBytes.of(disk);

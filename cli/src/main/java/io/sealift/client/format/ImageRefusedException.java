@@ -5,7 +5,7 @@ import io.sealift.protocol.message.ForeignText;
 /** An image file that cannot be imported. The message is the reason, for users. */
 public final class ImageRefusedException extends Exception {
   public ImageRefusedException(String reason) {
-    // It may quote names from the file.
+    // Sanitize the reason, because it may quote names from the untrusted file.
     super(ForeignText.of(reason));
   }
 

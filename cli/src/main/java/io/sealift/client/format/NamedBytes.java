@@ -18,7 +18,7 @@ final class NamedBytes {
   private final long fileBytes;
   private long plainBytes;
   private long compressedParts;
-  // The offsets of compressed parts, one bit each. Some parts share a bit, most do not.
+  // A hashed bit set that estimates the number of distinct offsets of compressed parts.
   private final BitSet compressedPlaces = new BitSet();
 
   NamedBytes(long fileBytes) {
@@ -30,7 +30,7 @@ final class NamedBytes {
     plainBytes += length;
   }
 
-  /** Counts a compressed part, which is longer on the disk. */
+  /** Counts a compressed cluster or grain at this file offset. */
   void compressed(long offset) {
     compressedParts++;
     compressedPlaces.set((int) ((offset * SPREAD) >>> (Long.SIZE - PLACE_BITS)));

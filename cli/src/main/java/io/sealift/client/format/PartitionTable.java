@@ -27,7 +27,7 @@ final class PartitionTable {
     long bytes = 0;
     for (int entry = FIRST_ENTRY; entry < SIGNATURE; entry += ENTRY_BYTES) {
       if ((mbr.get(entry) & 0x7f) != 0) {
-        // The first sector of a file system has the same signature, and code or text here.
+        // An invalid boot flag: this may be a file system's boot sector, which has the same signature as an MBR.
         return 0;
       }
       long sectors = Integer.toUnsignedLong(mbr.getInt(entry + 12));
@@ -42,7 +42,7 @@ final class PartitionTable {
     return bytes;
   }
 
-  /** The header is in the second sector, and names the last one. */
+  /** Returns the disk size that the GPT header implies: its backup header is in the disk's last sector. */
   private static long gptBytes(ImageBytes disk) throws IOException, ImageRefusedException {
     for (int sector : new int[] {SECTOR_BYTES, 4096}) {
       if (disk.has(sector, "EFI PART")) {

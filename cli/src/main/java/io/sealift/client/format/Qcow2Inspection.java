@@ -213,7 +213,7 @@ final class Qcow2Inspection {
     return clusterBytes() / Integer.SIZE * (Integer.SIZE - Integer.numberOfLeadingZeros(allocated));
   }
 
-  /** The last sector may be incomplete: not every writer fills it. */
+  /** Checks that a compressed cluster is inside the file. Its last sector may be partial, because some writers do not pad it. */
   private void checkCompressed(long entry) throws ImageRefusedException {
     int offsetBits = 62 - (clusterBits - 8);
     long offset = entry & ((1L << offsetBits) - 1);
@@ -235,7 +235,7 @@ final class Qcow2Inspection {
         "a cluster is outside the file, which may be cut off");
   }
 
-  /** Cluster 0 is the header, so it cannot hold anything else. */
+  /** Whether an offset is cluster-aligned and beyond cluster 0, which holds the header. */
   private boolean aligned(long offset) {
     return offset >= clusterBytes() && (offset & (clusterBytes() - 1)) == 0;
   }

@@ -42,7 +42,9 @@ public final class QemuImg {
   private final Consumer<String> warnings;
 
   /**
-   * @param warnings receives one line for the user, before the first conversion without the sandbox
+   * Creates a converter.
+ *
+ * @param warnings receives one line for the user, before the first conversion without the sandbox
    */
   public QemuImg(Consumer<String> warnings) {
     this.warnings = warnings;
@@ -60,8 +62,9 @@ public final class QemuImg {
 
   /**
    * Converts an image. The target must be new or empty. It is sparse where the disk holds zeros. If
-   * the conversion fails, a target that it created is deleted.
-   */
+   * the conversion fails, a target that it created is deleted. 
+ * @throws ConversionException if {@code qemu-img} rejects the image, or writes a disk of another size
+ */
   public <E extends Exception> void convert(InspectedImage image, Path target, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
     Path program = program();
@@ -186,7 +189,7 @@ public final class QemuImg {
     }
   }
 
-  /** A write error may be temporary. An error in the image is permanent. */
+  /** Classifies the error of {@code qemu-img}: a write error may be temporary, and any other becomes a {@link ConversionException}. */
   private static IOException failure(String said) {
     String reason = said.lines().findFirst().orElse("no reason given");
     String message =

@@ -90,7 +90,7 @@ final class VhdxInspection {
     return sizeBytes;
   }
 
-  /** Writers update the two headers in turn, so a crash may leave one of them invalid. */
+  /** Returns the valid header with the higher sequence number. Writers alternate between two, so a crash may damage one. */
   private ByteBuffer currentHeader() throws IOException, ImageRefusedException {
     Optional<ByteBuffer> first = header(TABLE_BYTES);
     Optional<ByteBuffer> second = header(2L * TABLE_BYTES);
@@ -109,7 +109,7 @@ final class VhdxInspection {
     return checked(offset, PAGE_BYTES, "head").filter(header -> header.getShort(66) == 1);
   }
 
-  /** Entries with the header's log id are changes that the block table may not have yet. */
+  /** Refuses a file with pending log entries, which are those with the header's log id. */
   private void checkLog(ByteBuffer header) throws IOException, ImageRefusedException {
     refuseIf(header.getShort(64) != 0, "its log's version is unknown");
     Part log = new Part(header.getLong(72), Integer.toUnsignedLong(header.getInt(68)));
@@ -204,7 +204,7 @@ final class VhdxInspection {
     used.claim(part.offset, part.length);
   }
 
-  /** Returns a structure if its signature and its checksum, which counts as zeros, are right. */
+  /** Reads a structure if its signature and CRC-32C are valid. The CRC is computed with its field zeroed. */
   private Optional<ByteBuffer> checked(long offset, int length, String signature)
       throws IOException, ImageRefusedException {
     ByteBuffer bytes = read(offset, length);

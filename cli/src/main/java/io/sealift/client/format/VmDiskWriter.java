@@ -21,14 +21,14 @@ public final class VmDiskWriter {
   /** QEMU lets a guest's reads wait this long for an NBD server that has stopped. */
   private static final long RECONNECT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-  /** Very long, because the NBD server delays reads during an outage. */
+  /** The timeout of {@code qemu-img}. It is very long, because the NBD server stalls reads during an outage. */
   private static final Duration LONGEST = Duration.ofDays(30);
 
-  /** A random passphrase of 256 bits needs no slow derivation. */
+  /** The LUKS options. Key derivation takes only 10 ms, because the passphrase is 256 random bits. */
   private static final String LUKS =
       "encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=10";
 
-  /** QEMU times its key derivation, and fails if a fast processor ends within one clock tick. */
+  /** A spurious error that is retried: QEMU's key derivation benchmark fails if it ends within one clock tick. */
   private static final String TIMING_FAILURE = "Unable to get accurate CPU usage";
 
   private static final int TRIES = 20;
@@ -36,7 +36,7 @@ public final class VmDiskWriter {
   private final Path file;
   private final Optional<String> passphrase;
 
-  /** The file keeps its mode. Without a passphrase, the disk is not encrypted. */
+  /** Creates a writer that preserves the file's permissions. Without a passphrase, the disk is not encrypted. */
   public VmDiskWriter(Path file, Optional<String> passphrase) {
     this.file = file.toAbsolutePath();
     this.passphrase = passphrase;
@@ -114,7 +114,7 @@ public final class VmDiskWriter {
       }
       QemuImg.run(process, file, LONGEST, watchdog);
     } finally {
-      // Otherwise it could create the file again after the caller has deleted it.
+      // Wait for qemu-img to exit, or it could recreate the file after the caller has deleted it.
       process.destroyForcibly().waitFor(1, TimeUnit.SECONDS);
     }
   }

@@ -79,7 +79,7 @@ final class VmdkInspection {
     return capacity * SECTOR_BYTES;
   }
 
-  /** Other programs search this range for a parent, even if the header declares a shorter text. */
+  /** Refuses a parent hint in the 20 sectors after the header. Other programs search them all, even if the descriptor is shorter. */
   private void refuseParent() throws IOException, ImageRefusedException {
     int length = (int) Math.min(PARENT_RANGE_BYTES, file.size() - SECTOR_BYTES);
     ByteBuffer range = file.read(SECTOR_BYTES, length, ByteOrder.LITTLE_ENDIAN);

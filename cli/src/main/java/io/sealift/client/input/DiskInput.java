@@ -32,7 +32,7 @@ public sealed interface DiskInput {
   record FromUrl(Address address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
-      return Optional.of(address.fileName()).filter(name -> !name.isEmpty());
+      String name = address.fileName(); return name.isEmpty() ? Optional.empty() : Optional.of(name);
     }
   }
 
@@ -45,8 +45,9 @@ public sealed interface DiskInput {
    * Reads an argument. Picocli does not call this, because its messages would repeat a URL's
    * secrets.
    *
-   * @param label names the argument in a message
-   */
+   * @param label names the argument in a message 
+ * @throws CommandFailure with {@code USAGE} if the URL or NBD address is malformed
+ */
   static DiskInput parse(String text, String label) throws CommandFailure {
     try {
       if (NbdAddress.isMeant(text.strip())) {

@@ -60,7 +60,7 @@ public final class InspectedFiles implements AutoCloseable {
     try {
       for (DiskInput input : inputs) {
         if (input instanceof DiskInput.FromFile file) {
-          source.add(file.path(), piped.filter(any -> file.path().equals(PipedDisk.ARGUMENT)));
+          source.add(file.path(), file.path().equals(PipedDisk.ARGUMENT) ? piped : Optional.empty());
         } else {
           source.add(((DiskInput.FromNbd) input).address());
         }
@@ -110,7 +110,7 @@ public final class InspectedFiles implements AutoCloseable {
     String shown = piped.isPresent() ? PipedDisk.SHOWN : file.toString();
     try {
       if (piped.isPresent()) {
-        // The shell may have opened a file for it.
+        // Standard input may be redirected from a disk file that a VM is writing.
         if (Files.isReadable(STANDARD_INPUT)) {
           VmLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
         }

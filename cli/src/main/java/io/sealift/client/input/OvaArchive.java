@@ -204,7 +204,7 @@ final class OvaArchive {
     return names.stream().map(files::get).toList();
   }
 
-  /** A manifest lists each chunk of a file, or the whole file, or both. */
+  /** Verifies the manifest's checksums, which must cover every disk: by chunk, as a whole file, or both. */
   private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
     Set<String> checked = new HashSet<>();
     for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {
@@ -248,7 +248,7 @@ final class OvaArchive {
     return workspace.raw(image, disk.name(), disk.capacityBytes());
   }
 
-  /** The file's name decides, then the description, and only then the content. */
+  /** Determines a disk's format from its file name, or else the OVF description, or else its content. */
   private ImageFormat format(VirtualDisk disk, DiskSource source)
       throws IOException, ImageRefusedException {
     Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);

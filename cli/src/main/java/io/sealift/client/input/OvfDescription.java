@@ -70,7 +70,7 @@ final class OvfDescription {
 
   /** Returns 1 to 17 disks, in the order of the description. */
   List<VirtualDisk> disks() throws ImageRefusedException {
-    // oVirt names the section in an attribute.
+    // Accept any parent that ends in "Section", because oVirt states the section's type in an attribute.
     List<XmlElement> listed =
         Stream.concat(named("Disk"), named("SharedDisk"))
             .filter(disk -> disk.parent().endsWith("Section"))
@@ -142,9 +142,7 @@ final class OvfDescription {
   }
 
   private static Optional<String> diskOf(Map<String, String> item) {
-    return Optional.of(DISK_RESOURCE.matcher(item.getOrDefault("HostResource", "")))
-        .filter(Matcher::matches)
-        .map(found -> found.group(1));
+    Matcher found = DISK_RESOURCE.matcher(item.getOrDefault("HostResource", "")); return found.matches() ? Optional.of(found.group(1)) : Optional.empty();
   }
 
   /** Returns the firmware, if the extensions of VMware or VirtualBox state it. */
@@ -215,7 +213,7 @@ final class OvfDescription {
             size(file, "chunkSize").isPresent()));
   }
 
-  /** Some programs write 0 or -1 for a size that they do not know. */
+  /** Parses a size attribute. Returns empty for 0 and -1, which some programs write for an unknown size. */
   private static Optional<Long> size(XmlElement file, String attribute)
       throws ImageRefusedException {
     Optional<String> text = file.attribute(attribute).filter(value -> !value.matches("0|-1"));

@@ -20,14 +20,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Finds the files of a tar archive without unpacking it. It refuses all that programs read in
- * different ways: links, sparse files, folders with content, repeated names and stacked headers. So
+ * Finds the files of a tar archive without unpacking it. It refuses the features that tar implementations interpret differently: links, sparse files, folders with content, repeated names and stacked headers. So
  * a check of the unpacked files holds for the import, too.
  */
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
 
-  /** The library sees only this much for each file. So its memory is limited. */
+  /** The most header bytes of one entry that Commons Compress gets, which bounds its memory use. */
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   private static final int MAX_FILES = 2_000;
@@ -101,10 +100,7 @@ final class TarIndex {
     }
   }
 
-  /**
-   * Checks lines such as {@code 19 size=8589934592}. The library skips a wrong one, and tar stops
-   * at it.
-   */
+  /** Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a malformed one, while tar stops at it. */
   private static void requireRecords(String text) throws ImageRefusedException {
     for (String rest = text; !rest.isEmpty(); ) {
       int length = Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
@@ -121,7 +117,7 @@ final class TarIndex {
     return entry;
   }
 
-  /** Whether no other name means the same file. */
+  /** Whether a name is a printable, normalized relative path, so that no other name aliases it. */
   private static boolean isPlain(String name) {
     return ForeignText.isPrintable(name)
         && !name.contains("\\")

@@ -25,13 +25,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.commons.io.function.IOSupplier;
 
 /**
- * The temporary files of one import. They have holes in place of zeros, and no names. Used by one
+ * The temporary files of one import. They are sparse and anonymous. Used by one
  * thread.
  */
 public final class Workspace implements AutoCloseable {
   public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
 
-  /** Smaller files are read too fast to watch. */
+  /** The minimum file size for which progress is shown. */
   private static final int SHOWN_BYTES = 8 << 20;
 
   private static final int PIECE_BYTES = 64 << 10;
@@ -45,9 +45,8 @@ public final class Workspace implements AutoCloseable {
   private final QemuImg converter = new QemuImg(this::warn);
   private long unpackedBytes;
 
-  /**
-   * Creates no file yet.
-   *
+  /** Prepares a workspace, which creates its files on demand.
+ *
    * @param maxUnpackedBytes the limit for all compressed files together, with their zeros
    * @param notes takes lines for people
    */

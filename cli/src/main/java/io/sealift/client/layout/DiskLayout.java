@@ -2,10 +2,7 @@ package io.sealift.client.layout;
 
 import java.nio.ByteBuffer;
 
-/**
- * The places of a disk's bytes in an exported file. The file has a head, and then the data in the
- * order of the disk. All other bytes are zeros. Positions count bytes. Immutable.
- */
+/** Maps a disk's byte offsets to those of an exported file. The file has a head with the format's metadata, and then the data in disk order. All other bytes are zeros. Immutable. */
 public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
   long sizeBytes();
 
@@ -24,7 +21,7 @@ public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
     void write(ByteBuffer bytes, long position) throws E;
   }
 
-  /** The file is the disk. */
+  /** The layout of a raw file, in which file offsets equal disk offsets. */
   record Raw(long sizeBytes) implements DiskLayout {
     @Override
     public long filePosition(long diskPosition) {

@@ -28,7 +28,7 @@ public final class NbdClient {
   private long cookie;
   private long mappedEnd;
 
-  /** Takes a range of the disk. The end is exclusive. */
+  /** Receives a byte range of the disk that may hold data. The end is exclusive. */
   @FunctionalInterface
   public interface Ranges {
     void add(long start, long end);
@@ -44,7 +44,9 @@ public final class NbdClient {
     this.wire = new NbdWire(channel);
   }
 
-  /** Chooses an export on a new, blocking connection. The caller limits the time, and closes it. */
+  /** Performs the handshake for an export on a new, blocking connection. The caller enforces timeouts, and closes the channel.
+ *
+ * @throws IOException if the server refuses the export, or violates the protocol */
   public static NbdClient open(ByteChannel channel, String export) throws IOException {
     NbdClient client = new NbdClient(channel);
     try {
@@ -151,7 +153,9 @@ public final class NbdClient {
     return mappedEnd;
   }
 
-  /** Fills the start of the array with 1 byte to 32 MiB. The reply must cover each byte once. */
+  /** Reads {@code length} bytes, from 1 to 32 MiB, into the start of the array.
+ *
+ * @throws IOException if the server reports an error, or its reply does not cover each byte exactly once */
   public void read(long position, byte[] into, int length) throws IOException {
     BitSet covered = new BitSet(length);
     exchange(
@@ -219,7 +223,7 @@ public final class NbdClient {
         "the server reports error %d at byte %d%s".formatted(error, position, reason));
   }
 
-  /** Announces the end, so that the server logs no error. */
+  /** Sends {@code NBD_CMD_DISC}, so that the server logs no error when the connection closes. */
   public void disconnect() throws IOException {
     new NbdRequest((short) 0, Nbd.CMD_DISC, ++cookie, 0, 0).send(wire);
   }

@@ -156,7 +156,7 @@ final class NbdConnection {
     Thread.interrupted();
   }
 
-  /** Cuts the connection first, so that the client gets no error for an interrupted read. */
+  /** Closes the channel before it interrupts the workers, so that the client sees a disconnect instead of read errors. */
   void close() {
     try {
       wire.channel().close();

@@ -12,7 +12,9 @@ import java.util.List;
 public interface NbdExports {
   List<String> names() throws FailureException;
 
-  /** Opens a disk for one connection. The name is untrusted, and may be empty. */
+  /** Opens a disk for one connection. The name is untrusted, and may be empty. 
+ * @throws FailureException with {@code TICKET_REFUSED} if access is denied; clients see any other code as an unknown export
+ */
   Export open(String name) throws FailureException;
 
   /**

@@ -26,9 +26,8 @@ final class NbdHandshake implements AutoCloseable {
   private Optional<String> nameWithAllocation = Optional.empty();
   private Optional<Agreement> agreement = Optional.empty();
 
-  /**
-   * The client's choices.
-   *
+  /** The export and the protocol extensions that the client has negotiated.
+ *
    * @param allocation whether the client may ask for the holes
    */
   record Agreement(NbdExports.Export export, boolean structured, boolean allocation) {}
@@ -137,7 +136,7 @@ final class NbdHandshake implements AutoCloseable {
       nameWithAllocation = matches ? Optional.of(name) : Optional.empty();
     }
     if (matches) {
-      // The id takes the place of the length.
+      // Overwrite the string's length prefix with the context id, as this reply requires.
       reply(
           Nbd.REP_META_CONTEXT,
           NbdWire.counted(Nbd.ALLOCATION, 0).putInt(0, listing ? 0 : ALLOCATION_ID).array());
@@ -145,7 +144,7 @@ final class NbdHandshake implements AutoCloseable {
     acknowledge();
   }
 
-  /** Ignores the list of wanted facts after the name, because every client gets all of them. */
+  /** Parses the export name of {@code NBD_OPT_INFO} or {@code NBD_OPT_GO}. Ignores the information requests, because every client gets the same replies. */
   private static String requestedName(ByteBuffer data) {
     String name = text(data);
     requireRest(data, Short.toUnsignedInt(data.getShort()) * Short.BYTES);

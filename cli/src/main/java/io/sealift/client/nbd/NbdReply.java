@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers one request, on one thread. The replies of a connection take turns by locking its wire.
+ * Answers one request, on one thread. The replies of a connection are serialized by locking its {@link NbdWire}.
  */
 final class NbdReply {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdReply.class);
@@ -42,7 +42,7 @@ final class NbdReply {
 
   /** Sends the whole reply. After an exception, the connection is unusable. */
   @SuppressWarnings(
-      "checkstyle:IllegalCatch") // After a cut connection, QEMU would repeat the read.
+      "checkstyle:IllegalCatch") // Send EIO: after a disconnect, QEMU would retry.
   void send() throws IOException {
     try {
       answer();
@@ -108,7 +108,7 @@ final class NbdReply {
     while (position < request.end()) {
       Extent extent = extentAt(position);
       if (extent.hole()) {
-        // An export that is no longer allowed must refuse its holes, too.
+        // Read one byte, so that revoked access also fails for holes.
         export.read(position, data, 0, 1);
         startChunk(Nbd.REPLY_TYPE_OFFSET_HOLE, extent.end() == request.end());
         message.putLong(position).putInt((int) (extent.end() - position));
@@ -140,7 +140,7 @@ final class NbdReply {
           wire.send(message.clear().put(data, 0, length));
         }
       } finally {
-        // Under the lock, or the client would take the next reply for the rest of this one.
+        // Close while holding the lock, or the client would take the next reply for the rest of this one.
         if (position < request.end()) {
           wire.channel().close();
         }

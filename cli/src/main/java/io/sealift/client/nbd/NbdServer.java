@@ -22,9 +22,7 @@ import org.slf4j.LoggerFactory;
  * Connections have no timeout, because a VM may be idle or paused for days. Thread-safe.
  */
 public final class NbdServer implements AutoCloseable {
-  /**
-   * A further client replaces the oldest one that has no export yet. Without one, it is refused.
-   */
+  /** The connection limit. At the limit, a new client evicts the oldest one still in its handshake, or is refused. */
   public static final int MAX_CONNECTIONS = 512;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdServer.class);
@@ -37,7 +35,7 @@ public final class NbdServer implements AutoCloseable {
   private final Set<NbdConnection> connections = new LinkedHashSet<>();
   private final Schedule acceptor = new Schedule("nbd-accept");
 
-  /** Connections and buffers limit the threads. Idle threads end, so it needs no shutdown. */
+  /** An unbounded pool: the limits on connections and buffers bound its threads. Idle threads exit, so it needs no shutdown. */
   private final Executor executor =
       new ThreadPoolExecutor(
           0,

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the client has connected, so a later crash leaves nothing. Thread-safe.
  */
 public final class PrivateNbdServer implements AutoCloseable {
-  /** The path of a socket has at most 100 bytes. */
+  /** The longest usable path of the temporary directory, because a socket's path is limited to 100 bytes. */
   private static final int MAX_PARENT_BYTES = 60;
 
   private final Path directory;

@@ -23,7 +23,7 @@ final class ReplyBuffers {
     private static final int HEADER_BYTES = 32;
     final byte[] data;
 
-    /** Without it, the JDK would keep a direct buffer for each thread. */
+    /** The outgoing message. It is direct, because the JDK would otherwise cache a direct buffer for each thread. */
     final ByteBuffer message;
 
     Buffer(int dataBytes) {
@@ -32,7 +32,7 @@ final class ReplyBuffers {
     }
   }
 
-  /** Never waits. */
+  /** Takes a buffer from the pool without blocking. Empty if none is available. */
   synchronized Optional<Buffer> take(boolean mayUseReserve) {
     if (taken >= (mayUseReserve ? COUNT : COUNT - RESERVED)) {
       return Optional.empty();

@@ -28,12 +28,10 @@ import org.jspecify.annotations.Nullable;
  * agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlocks implements BlockSource, AutoCloseable {
-  /** An expired ticket, or a restart of an agent, fails some tries that users need not see. */
+  /** How many failed tries cause no warning, because an expired ticket or an agent's restart causes a few. */
   private static final int SILENT_TRIES = 3;
 
-  /**
-   * An agent asks Vault once a minute. So a revoked token stops cached reads within two minutes.
-   */
+  /** How long cached blocks are served without contacting an agent. Agents check Vault once a minute, so a revoked token stops reads within two. */
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record Route(AgentClient agent, TransferOffer.OfferedDisk disk, ReadSession session) {}
@@ -179,7 +177,7 @@ final class AgentBlocks implements BlockSource, AutoCloseable {
   @Override
   public void recover(IOException problem, int tries)
       throws FailureException, InterruptedException {
-    // A right may have been withdrawn, or a repair may have replaced the snapshot.
+    // Fetch a new offer: access may have been revoked, or a repair may have replaced the snapshot.
     image.doubt();
     awaitRight();
     if (problem instanceof TransferRefusedException && tries > 1) {

@@ -11,11 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The plain blocks of all disks, in memory only. It drops the least recently used block, and reuses
- * its array: a collector that moves each block would halve the speed of downloads. Safe for use by
- * many threads.
- */
+/** An in-memory LRU cache of the decrypted blocks of all disks. It reuses evicted arrays, because garbage collecting them would halve the download speed. Thread-safe. */
 final class BlockCache {
   private final long maxBytes;
   private final Map<Key, Entry> entries = new HashMap<>();
@@ -67,7 +63,7 @@ final class BlockCache {
   }
 
   /**
-   * Adds a missing block. The caller must {@link #fill} it or {@link #giveUp}.
+   * Adds a placeholder for a block that is being fetched. The caller must {@link #fill} it or {@link #giveUp}.
    *
    * @param ahead its size if it is requested far ahead of its reader, and otherwise 0
    */
@@ -79,7 +75,7 @@ final class BlockCache {
     return entry;
   }
 
-  /** Without this limit, many readers would push each other's blocks out before they read them. */
+  /** Whether more read-ahead is allowed. It is capped at a quarter of the cache, so that readers do not evict each other's unread blocks. */
   synchronized boolean hasRoomAhead() {
     return aheadBytes < maxBytes / 4;
   }

@@ -7,7 +7,9 @@ import io.sealift.model.FailureException;
 import java.io.IOException;
 
 interface BlockSource {
-  /** Waits until reading is known to be allowed. Throws {@code TICKET_REFUSED} if it is not. */
+  /** Waits until read permission is confirmed.
+ *
+ * @throws FailureException with {@code TICKET_REFUSED} if access is denied */
   void awaitRight() throws FailureException, InterruptedException;
 
   /** Tries once to get up to {@link ReadRequest.MAX_BYTES} of blocks, in ascending order. */
@@ -16,7 +18,8 @@ interface BlockSource {
   /**
    * Waits until another try makes sense, or throws if it never will.
    *
-   * @param tries how often this reader has failed in a row, from 1
-   */
+   * @param tries how often this reader has failed in a row, from 1 
+ * @throws FailureException with {@code TICKET_REFUSED} if access was revoked, or {@code SOURCE_CORRUPT} if the agent keeps refusing the block
+ */
   void recover(IOException problem, int tries) throws FailureException, InterruptedException;
 }

@@ -20,12 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
-/**
- * The right to read one image, and the place to read it. Each read needs it, also a read from the
- * cache. It tells the operator when something changes. Safe for use by many threads.
- */
+/** A short lease on the permission to read one image, with the agent that serves it. Every read checks it, including cache hits. Prints a note when its state changes. Thread-safe. */
 final class ImageAccess {
-  /** With the time for an answer, reads end within 10 seconds after a right was withdrawn. */
+  /** How long a granted permission is cached. Including the next check, reads stop within 10 seconds of a revocation. */
   private static final Duration GRANTED = Duration.ofSeconds(5);
 
   private static final Duration REFUSED = Duration.ofSeconds(2);
@@ -103,7 +100,7 @@ final class ImageAccess {
     return true;
   }
 
-  /** Makes reads wait for a new answer, because an agent has failed or refused. */
+  /** Invalidates the cached offer after an agent has failed or refused, so that the next read fetches a new one. */
   void doubt() {
     validUntilNanos = System.nanoTime();
   }

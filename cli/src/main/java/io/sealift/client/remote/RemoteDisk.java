@@ -30,10 +30,10 @@ import java.util.concurrent.TimeoutException;
  * at an interrupt.
  */
 public final class RemoteDisk implements FileDisk.Bytes {
-  /** Fewer than an agent gives one access key, so that a stalled host leaves places for others. */
+  /** The parallel fetches for one disk. This is below an agent's limit for an access key, so that a stalled host cannot take all slots. */
   private static final int CONNECTIONS = 4;
 
-  /** The most requests that run ahead of a reader who reads in order. */
+  /** The maximum number of read-ahead requests for a sequential reader. */
   private static final int REQUESTS_AHEAD = 3;
 
   /** If a block arrives this quickly, fetching its neighbours costs more than it saves. */
@@ -43,7 +43,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
   private final int blockBytes;
   private final int blocksInRequest;
 
-  // Here the numbers of blocks count from the start of the disk.
+  // The blocks that hold data, numbered across the whole disk rather than within segments.
   private final BitSet data = new BitSet();
   private final BlockSource source;
   private final BlockCache cache;
@@ -127,7 +127,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
     }
   }
 
-  /** Ends after a second, so that a waiting reader learns of a withdrawn right. */
+  /** Waits for a block's fetch, and returns its error. Times out after a second, so that the reader can recheck its permission. */
   private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
     try {
       return entry.ended().get(1, TimeUnit.SECONDS);
@@ -150,7 +150,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
     return entry;
   }
 
-  /** The longer a reader has read in order, the further this reads ahead. */
+  /** Prefetches the following blocks. The read-ahead window grows with the length of the sequential run. */
   private void readAhead(int block) {
     int run = readBefore(block, REQUESTS_AHEAD * blocksInRequest);
     int next = data.nextSetBit(block + 1);
@@ -212,7 +212,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      // Damage concerns only the first missing block. Readers of the others ask again.
+      // Report the error only for the first missing block. Readers of the others request them again.
       for (BlockCache.Entry entry : missing) {
         cache.giveUp(entry, entry == missing.peek() ? Optional.of(problem) : Optional.empty());
       }

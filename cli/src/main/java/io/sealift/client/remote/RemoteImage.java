@@ -25,14 +25,12 @@ public final class RemoteImage implements AutoCloseable {
     this.release = release;
   }
 
-  /**
-   * Returns a disk. Waits and fails like {@link RemoteDisk#read}, and fails with {@code
-   * SOURCE_GONE} for an unknown number or another digest.
-   *
+  /** Opens one of the image's disks. Waits during an outage, like {@link RemoteDisk#read}.
+ *
    * @param number 0 is the system disk
-   * @param digest if the reader knows it. Only the cluster says what an id means, and may say
-   *     something else tomorrow
-   */
+   * @param digest the expected digest, if known. It pins the content, because the cluster could map the image's id to other bytes 
+ * @throws FailureException with {@code SOURCE_GONE} for an unknown number or another digest, {@code TICKET_REFUSED} if access is denied, {@code SOURCE_CORRUPT} for damaged data, or {@code CANCELLED} on an interrupt
+ */
   public RemoteDisk disk(int number, Optional<DiskDigest> digest) throws FailureException {
     String version = ImageNames.version(description);
     if (number >= disks.size()) {
@@ -40,7 +38,7 @@ public final class RemoteImage implements AutoCloseable {
           FailureCode.SOURCE_GONE, "%s has no disk %d".formatted(version, number));
     }
     try {
-      // First the digest, because the size of the disk decides how much memory it takes.
+      // Check the digest before building the disk, because a forged size could exhaust the memory.
       DiskDigest found = disks.get(number).digest();
       if (!digest.orElse(found).equals(found)) {
         throw new FailureException(

@@ -43,7 +43,7 @@ public final class RemoteImages implements AutoCloseable {
   /** An image without readers stays open for up to twice this time. */
   private static final Duration IDLE = Duration.ofMinutes(1);
 
-  /** A name that the site does not know is answered within 5 seconds, also over a dead link. */
+  /** The timeout for coordinator requests, so that an image unknown to the site fails within 5 seconds even over a dead link. */
   static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
 
   private static final class Opened {
@@ -76,9 +76,8 @@ public final class RemoteImages implements AutoCloseable {
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
   private final Schedule sweep = new Schedule("idle-images");
 
-  /**
-   * Opens nothing yet.
-   *
+  /** Creates the collection, which opens images on demand.
+ *
    * @param chosen selects images by their descriptions. All others count as unknown
    * @param notes gets a line for people when reads wait, fail or change their region; on any thread
    */
@@ -91,7 +90,9 @@ public final class RemoteImages implements AutoCloseable {
     sweep.repeat(IDLE, IDLE, this::closeIdle);
   }
 
-  /** Throws the refusal that each read of this image would get now. An outage is no refusal. */
+  /** Checks with the coordinator that the image may be read.
+ *
+ * @throws RestFailure if access is definitely refused; temporary refusals are ignored */
   public static void requireReadable(ApiClient client, ImageJson image)
       throws IOException, InterruptedException {
     try {
@@ -103,7 +104,9 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  /** Describes the site's images, the newest first. Shared ones follow. */
+  /** Describes the site's images, the newest first. Shared ones follow. 
+ * @throws FailureException with {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED} on an interrupt
+ */
   public List<ImageJson> list() throws FailureException {
     return ask(this::listAtSite, this::listAtOffice).orElseThrow(this::unknown).stream()
         .filter(chosen)
@@ -136,7 +139,9 @@ public final class RemoteImages implements AutoCloseable {
             && image.sourceImageId().isPresent());
   }
 
-  /** Opens an image. The caller must close it. */
+  /** Opens an image. The caller must close it. 
+ * @throws FailureException with {@code SOURCE_GONE} for an unknown image, {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED} on an interrupt
+ */
   public RemoteImage open(ImageId id) throws FailureException {
     synchronized (this) {
       Opened known = opened.get(id);
@@ -199,7 +204,7 @@ public final class RemoteImages implements AutoCloseable {
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
   }
 
-  /** Each caller retries by itself, so that no question waits for the answer to another one. */
+  /** Asks the site or the coordinator, retrying during outages. Empty if the image is not found. Takes no lock, so callers do not block each other. */
   private <A> Optional<A> ask(Sites.AtSite<A> atSite, Sites.AtOffice<A, IOException> atOffice)
       throws FailureException {
     try {

@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A failure that may know a command that helps. Only the command line knows how to print that. */
+/** A failure that can carry a remedy: a command for the user to run. The command line formats the remedy, so it is separate from the reason. */
 public interface Advised {
   /** The message without the remedy. */
   String reason();
 
   Optional<Remedy> remedy();
 
-  /** For code that can throw only an {@link IOException}. */
+  /** An {@link IOException} that carries a remedy. */
   class IoFailure extends IOException implements Advised {
     private final String text;
     private final transient Optional<Remedy> remedy;

@@ -32,7 +32,7 @@ public final class Amounts {
 
   /** For example {@code 5.0 MiB of 100.0 MiB sent, 95 % saved}. */
   public static String sent(long sentBytes, long totalBytes) {
-    // Encryption adds a few bytes to each block.
+    // Cap at the total, because encryption adds a few bytes to each sent block.
     long sent = Math.min(sentBytes, totalBytes);
     long saved = 100 * (totalBytes - sent) / Math.max(1, totalBytes);
     return "%s of %s sent%s"

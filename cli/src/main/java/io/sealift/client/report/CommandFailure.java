@@ -46,7 +46,7 @@ public final class CommandFailure extends Exception implements Advised {
     return new CommandFailure(ExitCode.NOT_FOUND, message, cause);
   }
 
-  /** The command was right, but has not worked. */
+  /** Creates the failure of a valid command that could not be carried out. */
   public static CommandFailure failed(String message) {
     return new CommandFailure(ExitCode.FAILED, message);
   }
@@ -55,7 +55,7 @@ public final class CommandFailure extends Exception implements Advised {
     return new CommandFailure(ExitCode.FAILED, message, cause);
   }
 
-  /** Adds a command that helps. The message never contains one itself. */
+  /** Attaches a remedy: a command that the user can run. Use this instead of writing the command into the message. */
   public CommandFailure with(Remedy command) {
     remedy = Optional.of(command);
     return this;

@@ -3,7 +3,7 @@ package io.sealift.client.report;
 import java.util.function.Consumer;
 
 /**
- * Receives the lines that a command prints for people. Warnings take their own way, because {@code
+ * Receives the lines that a command prints for people. Warnings have a separate consumer, because {@code
  * --json} hides only the other lines. Safe for use by many threads if both receivers are.
  *
  * @param warnings gets each warning as a whole line

@@ -30,7 +30,7 @@ public record NbdDisks(RemoteImages images) implements NbdExports {
         .toList();
   }
 
-  /** The name of an export that opens only with this disk's bytes. */
+  /** Returns an export name that includes the disk's digest, so that it cannot be opened with other content. */
   public static String pinnedName(ImageJson image, int disk) {
     return namesOf(image).get(disk) + "/" + image.disks().get(disk).digest();
   }

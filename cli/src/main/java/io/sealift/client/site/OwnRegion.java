@@ -31,9 +31,7 @@ public final class OwnRegion {
     }
   }
 
-  /**
-   * Two clusters can have regions of the same name, so the agent must have the login's authority.
-   */
+  /** Returns the region of this machine's agent, if the agent trusts the same CA as the login. Another cluster may use the same region name. */
   static Optional<String> ofAgent(Path settings, List<X509Certificate> trusted) {
     Path authorities = settings.resolve("tls/agent/ca.pem");
     try (Reader text = Files.newBufferedReader(settings.resolve("region-agent.properties"))) {

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a host knows of the sites that one access key may use. It is in a private file below the
+ * A host's cache of the agents and signing keys of the sites that one access key may use. It is in a private file below the
  * user's configuration directory, and has no secret. If that file cannot be written, the knowledge
  * ends with the process. Safe for use by many threads.
  */
@@ -96,10 +96,7 @@ public final class SavedSites {
     }
   }
 
-  /**
-   * For the first use of an access key in an outage: takes what this host has last saved for
-   * another key of the cluster, until the process ends. Returns false if there is nothing.
-   */
+  /** Falls back to the sites cached for another access key of this cluster, when a new key is first used during an outage. Returns false if there are none. */
   synchronized boolean borrow() {
     try {
       if (known.isEmpty() && file.isPresent()) {
@@ -133,7 +130,7 @@ public final class SavedSites {
 
   /**
    * Asks a coordinator, saves the answer, and returns it. The coordinator first waits some seconds
-   * until the sites that it hears have applied all changes.
+   * until the online sites have applied all changes.
    */
   public SitesJson refresh() throws IOException, InterruptedException {
     SitesJson answer = client.call(RegionApi.LIST_SITES);
@@ -142,7 +139,7 @@ public final class SavedSites {
   }
 
   synchronized void save(SitesJson answer) {
-    // Another process may have learnt of further agents.
+    // Read the file again, because another process may have saved further agents.
     Known merged = merge(file.flatMap(SavedSites::read).or(() -> known), answer);
     known = Optional.of(merged);
     try {
@@ -161,7 +158,7 @@ public final class SavedSites {
     return isWritten;
   }
 
-  /** Returns true about once a day among all processes. A wrong clock costs only one refresh. */
+  /** Claims the daily refresh of the cache. Processes coordinate through the file's modification time; a wrong clock causes only one extra refresh. */
   boolean claimRefresh() {
     try {
       Instant now = Instant.now();
@@ -180,10 +177,7 @@ public final class SavedSites {
     }
   }
 
-  /**
-   * Keeps the agents of a region for which the coordinator names none, because the VMs of a removed
-   * or forgotten region must still start. A site that is behind may still need the older keys.
-   */
+  /** Merges a coordinator's response into the cache. Keeps the agents of removed regions, so that their VMs still start, and the old signing keys of lagging sites. */
   static Known merge(Optional<Known> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
     for (SavedSite site : old.map(Known::sites).orElse(List.of())) {

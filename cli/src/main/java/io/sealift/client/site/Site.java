@@ -36,10 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLException;
 
-/**
- * The agents of one region, as a host uses them. A {@link RestFailure} is the site's answer; any
- * other failure means that it gave none that can be trusted. Safe for use by many threads.
- */
+/** A host's client for the agents of one region. A {@link RestFailure} is the site's refusal; any other exception means that no trustworthy response arrived. Thread-safe. */
 public final class Site {
   private final SavedSite saved;
   private final AccountId account;
@@ -59,7 +56,7 @@ public final class Site {
     this.notes = notes;
   }
 
-  /** Returns the greeting of an agent that has proved its region. Saves nothing. */
+  /** Authenticates an agent as a member of the region, and returns its greeting. */
   public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client)
       throws IOException, InterruptedException {
     return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting();
@@ -69,12 +66,12 @@ public final class Site {
     return saved.region().value();
   }
 
-  /** Whether its last answer said that it hears no coordinator. */
+  /** Whether the site last reported that it has no contact with a coordinator. */
   boolean isAlone() {
     return isAlone.get();
   }
 
-  /** Whether an agent proves itself. It prints nothing, and sends no proof. */
+  /** Whether any agent of the site is reachable and authentic. Prints nothing, and sends no credentials. */
   boolean answers() throws InterruptedException {
     for (SiteAgentJson agent : saved.agents()) {
       try {
@@ -87,7 +84,9 @@ public final class Site {
     return false;
   }
 
-  /** Returns the region, if the site accepts the access key. */
+  /** Returns the region, if the site accepts the access key. 
+ * @throws RestFailure if the site refuses the access key
+ */
   public String check() throws IOException, InterruptedException {
     var unused = images(SiteCatalog.choiceFor("none"));
     return region();
@@ -98,12 +97,16 @@ public final class Site {
     return catalog(images(new ImageChoice(name, Optional.empty())));
   }
 
-  /** Finds an image by a user's text, also one that cannot be read now. */
+  /** Finds an image by a user's text, also one that cannot be read now. 
+ * @throws RestFailure with status 404 unless exactly one image matches
+ */
   public ImageFound show(String text) throws IOException, InterruptedException {
     return SiteCatalog.found(text, find(text));
   }
 
-  /** Finds an image by a user's text, and refuses it unless it can be read. */
+  /** Finds an image by a user's text, and refuses it unless it can be read. 
+ * @throws RestFailure with status 404 unless exactly one image matches, or with the image's refusal
+ */
   public ImageFound readable(String text) throws IOException, InterruptedException {
     return SiteCatalog.found(text, granted(find(text)));
   }
@@ -112,12 +115,14 @@ public final class Site {
     return catalog(images(SiteCatalog.choiceFor(text))).find(text);
   }
 
-  /** Describes the image that the readers of this id get. */
+  /** Describes the image with this id, or the copy that has replaced it. */
   public ImageJson describe(ImageId id) throws IOException, InterruptedException {
     return catalog(images(new ImageChoice(Optional.empty(), Optional.of(id)))).find(id).image();
   }
 
-  /** Returns what a reader needs. The sizes and digests are the signed ones. */
+  /** Returns the agent's address and the tickets for downloading an image. Sizes and digests come from the coordinator's signed description. 
+ * @throws RestFailure with status 404 for an unknown image, or with the image's refusal
+ */
   public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
     Reply<SiteImages> reply = images(new ImageChoice(Optional.empty(), Optional.of(id)));
     SiteImage entry = granted(catalog(reply).find(id));
@@ -161,7 +166,7 @@ public final class Site {
     return send(route, request).answer();
   }
 
-  /** Tries the agent that has answered last, and then greets all in turn. */
+  /** Sends a request to the last working agent, and fails over to the others in random order. */
   private <Q, A> Reply<A> send(ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
     Optional<SiteConnection> last = connection;

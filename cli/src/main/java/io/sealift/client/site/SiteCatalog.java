@@ -60,7 +60,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     return new SiteCatalog(site.region(), account, images);
   }
 
-  /** An entry is never left out, because an older version could then pass as the latest. */
+  /** Decodes a signed image. An unreadable one fails the whole list, because skipping it could make an older version look like the latest. */
   private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
     try {
       return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
@@ -69,21 +69,23 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     }
   }
 
-  /** Returns the images that {@link #find} needs for this text. */
+  /** Returns the query for the images that {@link #find} needs to resolve this text. */
   static HostApi.ImageChoice choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
       return new HostApi.ImageChoice(Optional.empty(), Optional.of(new ImageId(text)));
     }
     Optional<String> name = ImageName.parse(text).map(ImageName::name);
     return new HostApi.ImageChoice(
-        name.filter(any -> !PART_OF_ID.matcher(text).matches()), Optional.empty());
+        PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
   }
 
-  /** Finds the image that a name, an id or the beginning of an id means. */
+  /** Finds the image that a name, an id or the beginning of an id means. 
+ * @throws RestFailure with status 404 unless exactly one image matches
+ */
   public SiteImage find(String text) throws RestFailure {
     // A text that looks like an id is never a name, so that a deleted image finds no other one.
     Optional<SiteImage> named =
-        ImageName.parse(text).filter(any -> !WHOLE_ID.matcher(text).matches()).flatMap(this::named);
+        WHOLE_ID.matcher(text).matches() ? Optional.empty() : ImageName.parse(text).flatMap(this::named);
     boolean mayBeId = WHOLE_ID.matcher(text).matches() || PART_OF_ID.matcher(text).matches();
     List<SiteImage> found =
         Stream.concat(
@@ -102,7 +104,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // The saved account may be that of another key. Only the owner sees the name of the key.
+        // A bare name must be the caller's image, and only owners see a key name. The cached account may be another access key's.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -128,17 +130,11 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   /** Describes an image as a coordinator would for this text, but without its other copies. */
   static ImageFound found(String text, SiteImage entry) {
     ImageJson image = entry.image();
-    Optional<String> notice =
-        image.withdrawn().orElse(false)
-            ? Optional.of(ImageNames.version(image) + " is withdrawn")
-            : entry
-                .notice()
-                .filter(any -> !text.equals(image.imageId().value()))
-                .filter(any -> ImageName.parse(text).filter(SiteCatalog::meansLatest).isPresent());
+    Optional<String> notice = Optional.empty(); if (image.withdrawn().orElse(false)) { notice = Optional.of(ImageNames.version(image) + " is withdrawn"); } else if (!text.equals(image.imageId().value()) && ImageName.parse(text).filter(SiteCatalog::meansLatest).isPresent()) { notice = entry.notice(); }
     return new ImageFound(image, List.of(image), notice);
   }
 
-  /** Finds the image that the readers of this id get. It may have replaced their copy. */
+  /** Finds the image with this id, or the copy that has replaced it. */
   SiteImage find(ImageId id) throws RestFailure {
     return images.stream()
         .filter(entry -> entry.hasId(id))

@@ -28,22 +28,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * One agent that has proved itself, and this host's proof for it. It is useless after a restart of
- * the agent, and after 30 minutes. Safe for use by many threads.
- */
+/** An authenticated agent, with this host's response to its challenge. The response expires after 30 minutes, or when the agent restarts. Thread-safe. */
 record SiteConnection(
     SiteAgentJson agent, WebRequest.Server server, Greeting greeting, HostProof proof) {
-  /** The agent is nearby. This is enough for one lost packet. */
+  /** The TCP connect timeout. The agent is at the same site, so this allows for one lost packet. */
   private static final Duration REACH = Duration.ofMillis(1500);
 
-  /** After a power cut, many VMs start at once on a busy machine. */
+  /** The response timeout. It is generous, because many VMs start at once after a power cut. */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final int MAX_ANSWER_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
-  /** Makes a proof only if the saved key has signed the certificate of the agent. */
+  /** Authenticates an agent, and answers its challenge only if the agent's saved key has signed its TLS certificate. */
   static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
       throws IOException, InterruptedException {
     List<Way> left =
@@ -51,7 +48,7 @@ record SiteConnection(
             new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
-      // Only the greeting tells the agent from a machine with the same address in another network.
+      // Try routes until a greeting verifies, because an address may belong to another machine in this network.
       Dialer rest = new Dialer(left);
       var anybody =
           new WebRequest.Server(rest, CertificateTrust.context(any -> {}).getSocketFactory());
@@ -61,7 +58,7 @@ record SiteConnection(
         var server =
             new WebRequest.Server(
                 rest, CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
-        // The greeting has proved its own connection, which saves a handshake.
+        // Reuse the connection that the greeting has authenticated, to save a TLS handshake.
         anybody.handOver(server);
         HostProof proof = HostProof.of(key, region, greeting.challenge());
         if (HostProof.parse(proof.text()).isEmpty()) {
@@ -85,7 +82,7 @@ record SiteConnection(
     try {
       greeting = send(call, HostApi.GREET, new byte[0]);
     } catch (RestFailure e) {
-      // Anybody may have sent this refusal.
+      // The peer is not authenticated yet, so its refusal must not count as the site's.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
     String shown = CertificateTrust.sha256(call.connection().certificate());

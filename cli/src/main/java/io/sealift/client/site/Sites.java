@@ -27,13 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
-/**
- * Decides who answers a host. The site answers all that it can grant. The head office is asked for
- * everything else, and if it does not answer, the site's refusal stands. No method takes a lock
- * while it waits for the head office. Safe for use by many threads.
- */
+/** Routes a host's requests to its site or to the head office. The site serves all requests that it can grant. Others go to the head office; if that is unreachable, the site's refusal is final. No method holds a lock while it waits for the head office. Thread-safe. */
 public final class Sites {
-  /** A coordinator waits up to 3 seconds for the sites. */
+  /** The timeout for listing the sites. It includes the coordinator's wait of up to 3 seconds for them to catch up. */
   private static final Duration REFRESH_LIMIT = Duration.ofSeconds(8);
 
   private static final long REFRESH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -63,7 +59,7 @@ public final class Sites {
   /**
    * Reads the saved sites, and sends nothing yet.
    *
-   * @param notes gets a line when an answer comes from a site that is alone; on any thread
+   * @param notes gets a line when an answer comes from a site without contact to the head office; on any thread
    */
   public Sites(ApiClient client, Map<String, String> environment, Notes notes) {
     this.client = client;
@@ -75,12 +71,16 @@ public final class Sites {
     return client;
   }
 
-  /** Describes the access key. Only the first use of a cluster on this host needs a coordinator. */
+  /** Describes the access key. Only the first use of a cluster on this host needs a coordinator. 
+ * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
+ */
   public SessionJson session() throws IOException, InterruptedException {
     return known().session();
   }
 
-  /** Returns the regions that the access key can use, as this host has saved them. */
+  /** Returns the regions that the access key can use, as this host has saved them. 
+ * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
+ */
   public List<String> regions() throws IOException, InterruptedException {
     List<SavedSite> all = known().sites();
     List<SavedSite> listed = all.stream().filter(SavedSite::isListed).toList();
@@ -186,20 +186,20 @@ public final class Sites {
     return answer;
   }
 
-  /** Asks for a disk's passphrase, which only a site has. */
+  /** Calls a route that only agents serve, such as the one for a disk's passphrase. */
   public <Q, A> A call(String region, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
     return askOnlySite(region, site -> site.call(route, request));
   }
 
-  /** Asks a question that the head office must not answer in the site's place. */
+  /** Sends a request to the site, without falling back to the head office. Retries once after refreshing the cached sites. */
   public <A> A askOnlySite(String region, AtSite<A> question)
       throws IOException, InterruptedException {
     var unused = known();
     try {
       return question.ask(require(region));
     } catch (IOException refusal) {
-      // The site may not yet know a new access key or key, or this host a new agent.
+      // Refresh and retry: the site may not know a new key yet, or this host may not know a new agent.
       try {
         refresh();
       } catch (IOException e) {
@@ -209,10 +209,9 @@ public final class Sites {
     }
   }
 
-  /**
-   * Asks the head office. After a silence, it fails at once for as long as the attempt took, so
-   * that a command or a read does not wait for a dead link several times in a row.
-   */
+  /** Calls the head office through a circuit breaker: after a failed attempt, calls fail at once for as long as that attempt took, up to 10 seconds.
+ *
+ * @throws NoCoordinatorException if no coordinator is reachable, or the breaker is open */
   public <A, E extends Exception> A atOffice(AtOffice<A, E> question)
       throws IOException, InterruptedException, E {
     long began = System.nanoTime();
@@ -234,7 +233,7 @@ public final class Sites {
     try {
       Site site = require(region);
       A answer = question.ask(site);
-      // Only once in a process, because a running server must not need the link.
+      // Do the daily refresh at most once in a process, so that a running server does not depend on the head office.
       if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
         var unused = learnsOf(region);
       }
@@ -248,7 +247,7 @@ public final class Sites {
     }
   }
 
-  /** Whether a coordinator names other agents or signing keys than the saved ones. */
+  /** Refreshes the cached sites, with a rate limit. Returns whether the region's agents or signing keys have changed. */
   private boolean learnsOf(String region) throws InterruptedException {
     if (nextRefreshNanos - System.nanoTime() > 0) {
       return false;
@@ -317,7 +316,7 @@ public final class Sites {
     return answering.stream().findFirst().orElseThrow(() -> problem);
   }
 
-  /** Says that the head office might have answered otherwise. */
+  /** Adds to a site's error that the head office, which might have granted the request, is unreachable. */
   private IOException standing(IOException refusal, IOException problem) {
     String more = "; and no cluster answers at " + client.endpoint();
     return refusal instanceof RestFailure answer

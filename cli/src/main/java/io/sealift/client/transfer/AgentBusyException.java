@@ -2,7 +2,7 @@ package io.sealift.client.transfer;
 
 import java.io.IOException;
 
-/** The agent has no place for another transfer of this account now. Waiting helps. */
+/** Thrown when the agent has no free transfer slot for this account. Retry later. */
 public final class AgentBusyException extends IOException {
   AgentBusyException(String message) {
     super(message);

@@ -169,6 +169,10 @@ public final class AgentClient {
     }
   }
 
+/** Opens a session for random reads of a disk.
+ * @throws AgentBusyException if the agent has no free slot
+ * @throws TransferRefusedException if the agent refuses permanently
+ */
   public ReadSession read(TransferOffer.OfferedDisk disk, Transfer transfer)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
@@ -207,7 +211,9 @@ public final class AgentClient {
     }
   }
 
-  /** Returns the list of a disk's segments, after checking it against the coordinator's digest. */
+  /** Returns the list of a disk's segments, after checking it against the coordinator's digest. 
+ * @throws WrongDataException if the list is malformed, or does not match the digest
+ */
   public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
     HttpCall.Answer answer =

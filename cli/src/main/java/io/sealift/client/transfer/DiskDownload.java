@@ -53,9 +53,8 @@ public final class DiskDownload {
   private boolean isErasing;
   private volatile boolean damaged;
 
-  /**
-   * The way to an image's data.
-   *
+  /** The offers and transfer settings that the downloads of one image's disks share.
+ *
    * @param timeout a download fails if no block arrives for this long
    */
   public record Route(
@@ -93,7 +92,7 @@ public final class DiskDownload {
     return list.orElseThrow();
   }
 
-  /** The digest covers the geometry of the list. That may come from a later offer than the size. */
+  /** Requires the verified segment list to have the geometry of the first offer, which was not verified. */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
       throw new TransferRefusedException(
@@ -115,8 +114,10 @@ public final class DiskDownload {
    * Completes a file, and makes it durable. Bytes of an earlier export stay only if their segment
    * matches the digest.
    *
-   * @param replaced if this file exists, equal blocks are taken from it
-   */
+   * @param replaced if this file exists, equal blocks are taken from it 
+ * @throws LocalFileException if the file cannot be written
+ * @throws WrongDataException if no reachable copy matches the digest
+ */
   public void toFile(PartialDisk part, Path replaced, TransferProgress progress)
       throws IOException, InterruptedException {
     continues = !part.isEmpty();
@@ -142,15 +143,17 @@ public final class DiskDownload {
             }
           });
     } finally {
-      // Its file is closed now.
+      // Drop the delta base, because its file is closed now.
       older = OlderVersion::none;
     }
     part.sync();
   }
 
   /**
-   * Overwrites the start of a device with the raw disk, durably. Its content is the older version.
-   */
+   * Overwrites the start of a device with the raw disk, durably. The device's old content is the delta base. 
+ * @throws LocalFileException if the device cannot be written
+ * @throws WrongDataException if no reachable copy matches the digest
+ */
   public void toDevice(OutputDevice device, TransferProgress progress)
       throws IOException, InterruptedException {
     try (DiskFile old = DiskFile.open(device.path(), geometry.sizeBytes())) {
@@ -182,8 +185,10 @@ public final class DiskDownload {
   }
 
   /**
-   * Writes a raw or qcow2 file from its first byte to its last. The route must have one connection.
-   */
+   * Writes a raw or qcow2 file from its first byte to its last. The route must have one connection. 
+ * @throws LocalFileException if the stream cannot be written
+ * @throws WrongDataException if no reachable copy matches the digest
+ */
   public void toStream(WritableByteChannel stream, ImageFormat format, TransferProgress progress)
       throws IOException, InterruptedException {
     if (route.connections() != 1) {
@@ -316,7 +321,7 @@ public final class DiskDownload {
     }
   }
 
-  /** Uses these bytes as the older version. It may have another size. */
+  /** Uses these bytes as the delta base, so that equal blocks are not downloaded. The size may differ. */
   private void compareWith(FileDisk.Bytes bytes) {
     if (route.transfer() == Transfer.FULL || bytes.sizeBytes() == 0) {
       return;

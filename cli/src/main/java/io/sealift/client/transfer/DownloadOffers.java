@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 public final class DownloadOffers implements TransferOffer.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
-  /** A VM may read a bad block without end. Reports are repeated, because a verify ends them. */
+  /** The minimum time between mismatch reports for a snapshot, since a VM may retry a bad block endlessly. Reports repeat, because a verification clears them. */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Sites sites;
@@ -53,9 +53,8 @@ public final class DownloadOffers implements TransferOffer.Source {
   private volatile boolean prefersOffice;
   private volatile boolean isFromSite;
 
-  /**
-   * Sends nothing yet.
-   *
+  /** Creates a source of offers, without sending a request.
+ *
    * @param question asks the head office for an offer
    */
   public DownloadOffers(
@@ -76,6 +75,9 @@ public final class DownloadOffers implements TransferOffer.Source {
     prefersOffice = true;
   }
 
+/** Fetches a new offer.
+ * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
+ */
   public DownloadJson ask() throws IOException, InterruptedException {
     if (prefersOffice) {
       try {
@@ -99,7 +101,7 @@ public final class DownloadOffers implements TransferOffer.Source {
     return remember(answer, false);
   }
 
-  /** Each offer passes here, so no reader gets disks that the image's digest does not cover. */
+  /** Verifies an offer's disks against the image's digest, and records the offer. Every offer must pass through here. */
   private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
     Optional<String> flaw =
         DigestCheck.flaw(
@@ -144,9 +146,7 @@ public final class DownloadOffers implements TransferOffer.Source {
     return wanted.refusalUnder(setting).isPresent() ? setting : wanted;
   }
 
-  /**
-   * Never goes back to a copy that has failed before, so two faulty copies cause no endless loop.
-   */
+  /** Reports a corrupt snapshot, and fails over to another copy. It never returns to a failed copy, so it cannot loop. */
   @Override
   public void reject(SnapshotId snapshot, WrongDataException problem)
       throws IOException, InterruptedException {
@@ -180,7 +180,7 @@ public final class DownloadOffers implements TransferOffer.Source {
     return new WrongDataException(remedy.after(line), cause);
   }
 
-  /** Other threads wait, so that their next offer follows the report. */
+  /** Reports a digest mismatch to the coordinator. Synchronized, so that other threads fetch their next offer only after the report. */
   private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
     Long last = reportedAtNanos.get(snapshot);
     if (last != null && System.nanoTime() - last < REPORT_PAUSE_NANOS) {

@@ -43,7 +43,7 @@ import java.util.stream.IntStream;
 public final class HashedDisk {
   private static final long SHOW_MILLIS = 200;
 
-  /** A disk of 1 TiB needs about 80 MiB. */
+  /** The memory budget for cached block hashes. A disk of 1 TiB needs about 80 MiB. */
   private static final long KEPT_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private final LocalDisk file;
@@ -60,10 +60,11 @@ public final class HashedDisk {
   }
 
   /**
-   * Reads the disks with all processors. Fails if one of them changes meanwhile.
+   * Reads the disks with all processors. 
    *
-   * @param geometry returns the blocks and segments for a disk's size
-   */
+   * @param geometry returns the blocks and segments for a disk's size 
+ * @throws LocalFileException if a disk cannot be read, or changes meanwhile
+ */
   public static List<HashedDisk> of(
       List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
       throws IOException, InterruptedException {
@@ -135,7 +136,7 @@ public final class HashedDisk {
       try {
         return result.get(SHOW_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        // Only the progress is shown.
+        // Keep waiting; the finally block updates the progress.
       } catch (ExecutionException e) {
         if (e.getCause() instanceof FailureException failure) {
           throw LocalFileException.of(failure);
@@ -173,7 +174,7 @@ public final class HashedDisk {
     return new SegmentSender(raw(), hashes(segment), Optional.of(patch));
   }
 
-  /** Returns the maker of this disk's units, which the caller must close. */
+  /** Returns the generator of this disk's upload patch, which the caller must close. */
   UploadPatch patch(SnapshotId snapshot, UnitPool pool, long indexBytes) {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     Survey survey =

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * not sent again. They cannot be from another file, because the job fixes the digests of the disks.
  */
 public final class ImageUpload {
-  /** The part of the heap for the indexes of older versions, and the same again for units. */
+  /** The heap budget for the indexes of delta bases. Patch windows get the same amount again. */
   private static final long PATCH_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private final List<HashedDisk> disks;
@@ -56,7 +56,11 @@ public final class ImageUpload {
     this.transfer = transfer;
   }
 
-  /** Uploads the disks. Returns when the coordinator knows every segment that holds data. */
+  /** Uploads the disks. Returns when the coordinator knows every segment that holds data. 
+ * @throws LocalFileException if a disk cannot be read, or has changed
+ * @throws RegionFullException if the region's store is full
+ * @throws TransferRefusedException if the agent refuses a segment permanently
+ */
   public UploadComplete run(TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     TransferOffer offer = offers.fetch();
@@ -160,7 +164,7 @@ public final class ImageUpload {
           sent::addAndGet,
           bytes -> written.accumulateAndGet(Math.min(bytes, bytes(piece)), Math::max));
     } catch (IOException | FailureException e) {
-      // A changed file is the more useful reason.
+      // If the local file has changed, report that instead, because it is the likely cause.
       disk.file().requireIntact();
       if (e instanceof WrongDataException) {
         var unused = disk.readAgain(piece.segment());

@@ -108,7 +108,9 @@ public final class PartialDisk implements AutoCloseable {
     return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
   }
 
-  /** Continues an earlier export of the same bytes, or starts a new one. */
+  /** Continues an earlier export of the same bytes, or starts a new one. 
+ * @throws CommandFailure with {@code REFUSED} if the file is foreign, or another export uses it
+ */
   public static PartialDisk open(Path file, DiskHashes disk, DiskLayout layout)
       throws IOException, CommandFailure {
     requireOwn(stateFile(file));
@@ -243,9 +245,7 @@ public final class PartialDisk implements AutoCloseable {
     }
   }
 
-  /**
-   * Writes the bytes around the disk. No digest covers them, so a continued export does it again.
-   */
+  /** Writes the format's metadata and padding; also on resume, since no digest covers them. */
   void writeFrame() throws LocalFileException {
     layout.writeHead(this::writeAt);
     long start = layout.paddingStart();

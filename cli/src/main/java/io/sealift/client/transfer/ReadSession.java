@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * trip. Safe for use by many threads.
  */
 public final class ReadSession implements AutoCloseable {
-  /** An agent closes a connection after an idle minute, and a firewall may forget it. */
+  /** How long an idle connection is reused. Agents close one after a minute, and firewalls may drop it. */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private record Idle(BlockConnection connection, long sinceNanos) {}

@@ -35,10 +35,7 @@ final class SegmentTransfers {
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
 
-  /**
-   * Shorter than one attempt to connect to a port that a firewall drops, so that users hear of the
-   * first one.
-   */
+  /** How long failures cause no warning. It is below the connect timeout, so that a firewalled port is reported after the first attempt. */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
   /** On a slow link, another transfer may occupy the agent's slot for this long. */
@@ -63,7 +60,9 @@ final class SegmentTransfers {
   }
 
   /**
-   * @param maxAttempts the most failures of one segment in a row, without progress between them
+   * Creates the transfers with a custom retry limit.
+ *
+ * @param maxAttempts the most failures of one segment in a row, without progress between them
    */
   SegmentTransfers(
       TransferOffer first,
@@ -115,7 +114,7 @@ final class SegmentTransfers {
         }
         isReported = !reason.isEmpty();
         long done = show.getAsLong();
-        // On a slow link, one segment takes longer than the timeout.
+        // Any progress resets the timeout, because one segment may take longer on a slow link.
         if (done > before) {
           lastSuccess.set(System.nanoTime());
         }
@@ -179,14 +178,12 @@ final class SegmentTransfers {
         // Says nothing at first, because the agent may be busy with this command's own transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        // A line may drop any number of times, as long as blocks arrive in between.
-        // The calling thread may notice them only in the pause after their attempt.
+        // Progress resets the attempt count, so a link may drop any number of times. The calling thread may record that progress only during the backoff.
         long success = lastSuccess.get();
         attempt = success == successBefore ? attempt + 1 : 1;
         successBefore = success;
         attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
-        // A new offer contains the certificate of a restarted agent. If that one does not match
-        // either, retrying does not help. A full store needs a person.
+        // Give up early on TLS errors, which one new offer should fix, and on a full store, which needs an operator.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || (e instanceof ProxyException proxy && proxy.isRefusal())

@@ -47,7 +47,9 @@ public record TransferOffer(
       return wanted;
     }
 
-    /** Reports an offered snapshot as wrong. Throws unless the next offer has another copy. */
+    /** Reports an offered snapshot as wrong. 
+ * @throws WrongDataException if no other copy is available for the next offer
+ */
     default void reject(SnapshotId snapshot, WrongDataException problem)
         throws IOException, InterruptedException {
       throw problem;
@@ -116,9 +118,7 @@ public record TransferOffer(
     }
   }
 
-  /**
-   * Reads a coordinator's mode. For one of a newer release it is FULL, which every setting allows.
-   */
+  /** Parses a transfer mode from the API. An unknown one becomes {@code FULL}, which every setting allows. */
   public static Transfer transferOf(String word) {
     return Stream.of(Transfer.values())
         .filter(mode -> mode.word().equals(word))

@@ -16,9 +16,9 @@ import java.util.Optional;
 public final class DigestCheck {
   private DigestCheck() {}
 
-  /**
-   * Refuses an image if its disks do not match its digest, or the digest that the user has typed.
-   */
+  /** Verifies an image's digest.
+ *
+ * @throws UntrustedImageException if it does not match the disks, or a digest that the user has typed */
   public static void require(String typed, ImageJson image) throws UntrustedImageException {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
     if (pinned.isPresent() && !pinned.equals(image.digest().map(ImageDigest::value))) {
@@ -34,10 +34,7 @@ public final class DigestCheck {
     }
   }
 
-  /**
-   * Says why these disks are not the image's. A failed copy has no digest, so nothing contradicts
-   * it.
-   */
+  /** Returns an error message if the disks' digests do not add up to the image's. Empty for an image without a digest, such as a failed copy. */
   public static Optional<String> flaw(ImageJson image, List<DiskDigest> disks) {
     return image
         .digest()

@@ -39,8 +39,9 @@ public final class SigningKey {
   /**
    * Refuses a file that is no usable key, before any long work. Asks for no passphrase.
    *
-   * @param file the private key, or the public one if {@code ssh-agent} has the other
-   */
+   * @param file the private key, or the public one if {@code ssh-agent} has the other 
+ * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code REFUSED} if {@code ssh-keygen} is missing or fails
+ */
   public static SigningKey open(Path file, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     if (!Files.isRegularFile(file)) {
@@ -66,12 +67,14 @@ public final class SigningKey {
     return key;
   }
 
-  /** As {@code ssh-keygen -l} prints it. */
+  /** Returns the key's SHA-256 fingerprint, as {@code ssh-keygen -l} prints it. */
   public String fingerprint() {
     return fingerprint;
   }
 
-  /** Signs a statement. The caller must have computed its digest from the publisher's own disks. */
+  /** Signs a statement. The caller must have computed its digest from the publisher's own disks. 
+ * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if its signature does not verify
+ */
   public PublisherSignature sign(ImageStatement statement)
       throws IOException, InterruptedException, CommandFailure {
     String armored =
@@ -89,9 +92,7 @@ public final class SigningKey {
                     "--sign: ssh-keygen has made no signature that Sealift can check"));
   }
 
-  /**
-   * Returns the output. The input and both outputs are much smaller than a pipe, so nothing blocks.
-   */
+  /** Runs {@code ssh-keygen} on the key, and returns its output. All data fits into the pipe buffers, so it cannot deadlock. */
   private String keygen(byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
     try (OpenedFile key = OpenedFile.of(file)) {

@@ -32,8 +32,9 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
 
   /**
    * Reads {@code .pub} lines, or those of a file of allowed signers. Refuses the whole file if one
-   * line is neither, because a user would not notice a key that is left out.
-   */
+   * line is neither, because a user would not notice a key that is left out. 
+ * @throws CommandFailure with {@code USAGE} if the file is missing, or is no list of public keys
+ */
   public static TrustFile read(Path path) throws IOException, CommandFailure {
     if (Files.notExists(path) || Files.isDirectory(path)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
@@ -72,8 +73,9 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
    * Readers then check the bytes against that digest.
    *
    * @param typed the user's name for the image. The cluster could answer with another signed one
-   * @return the signer, in words
-   */
+   * @return the signer, in words 
+ * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed it
+ */
   public String require(String typed, ImageJson image) throws UntrustedImageException {
     String version = ImageNames.version(image);
     if (ImageName.parse(typed).filter(name -> names(name, image)).isEmpty()) {

@@ -11,8 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The blocks of one segment that hold data, with the SHA-256 of each. {@link DiskHashes} proves the
- * list, and the list proves each block. Immutable.
+ * The blocks of one segment that hold data, with the SHA-256 of each. These are the leaves of the disk's Merkle tree: the list is verified against {@link DiskHashes}, and each block against the list. Immutable.
  *
  * <p>Hashes reveal whether a disk holds known data. So they must be encrypted in stores and on the
  * network, and must not be logged.
@@ -43,7 +42,9 @@ public final class BlockHashes {
     this.hashes = hashes;
   }
 
-  /** Reads the result of {@link #encode}, which must name at least one block. */
+  /** Reads the result of {@link #encode}, which must name at least one block. 
+ * @throws MessageFormatException if the bitmap is malformed or empty, or if the number of hashes does not match it
+ */
   public static BlockHashes decode(SnapshotGeometry geometry, int segment, byte[] encoded)
       throws MessageFormatException {
     ByteBuffer bytes = ByteBuffer.wrap(encoded);

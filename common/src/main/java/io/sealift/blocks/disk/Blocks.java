@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HexFormat;
 
-/** Some blocks of one segment of a disk. Immutable. */
+/** A set of block numbers within one segment of a disk. Immutable. */
 public final class Blocks {
   private final SnapshotGeometry geometry;
   private final int segment;
@@ -24,13 +24,17 @@ public final class Blocks {
     this.numbers = (BitSet) numbers.clone();
   }
 
-  /** Reads a {@link #bitmap}, which must name at least one block. */
+  /** Reads a {@link #bitmap}, which must name at least one block. 
+ * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
+ */
   public static Blocks parse(SnapshotGeometry geometry, int segment, String bitmap)
       throws MessageFormatException {
     return new Blocks(geometry, segment, BlockBitmap.parse(bitmap, geometry.blocksIn(segment)));
   }
 
-  /** Reads the next bytes as the result of {@link #encode}, which must name at least one block. */
+  /** Reads the next bytes as the result of {@link #encode}, which must name at least one block. 
+ * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
+ */
   public static Blocks decode(SnapshotGeometry geometry, int segment, ByteBuffer bytes)
       throws MessageFormatException {
     byte[] bitmap =
@@ -87,7 +91,7 @@ public final class Blocks {
     return numbers.stream().mapToLong(this::length).sum();
   }
 
-  /** Returns the blocks that are also among the others. */
+  /** Returns the intersection with these block numbers. */
   public Blocks and(BitSet others) {
     BitSet both = toBitSet();
     both.and(others);

@@ -23,7 +23,7 @@ public final class CheckedBlock implements AutoCloseable {
   /** Delivers the {@linkplain Frames frame} of one block. */
   @FunctionalInterface
   public interface Frame {
-    /** Fills the start of the array. Returns the frame's length, or 0 if there is none. */
+    /** Reads the frame into the start of the array. Returns its length, or 0 if there is no frame. */
     int readInto(byte[] frame) throws FailureException;
   }
 
@@ -58,7 +58,8 @@ public final class CheckedBlock implements AutoCloseable {
     return true;
   }
 
-  /** Reads a block, and fails with {@code DIGEST_MISMATCH} unless it matches its hash. */
+  /** Reads a block into this buffer, and verifies it.
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash, or with the code of the source's failure */
   public void load(BlockHashes hashes, int block, Frame source) throws FailureException {
     if (!tryLoad(hashes, block, source)) {
       throw new FailureException(

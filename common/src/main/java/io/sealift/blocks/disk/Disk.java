@@ -8,19 +8,20 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
 /**
- * The plain bytes of a disk, which can be read block by block and in any order. A disk fails on
- * damage, and never answers zeros for it. Used by one thread at a time.
+ * The plain bytes of a disk, which can be read block by block and in any order. Reading damaged data throws an exception, and never returns zeros. Used by one thread at a time.
  */
 public interface Disk extends AutoCloseable {
   SnapshotGeometry geometry();
 
-  /** At most this many bytes are in blocks with data. Reads no block. */
+  /** Returns an upper bound for the size of all blocks that hold data. Reads no block. */
   long maxDataBytes();
 
   /** Returns the blocks of a segment that hold data. All others are zeros. */
   Blocks dataBlocks(int segment) throws FailureException;
 
-  /** Reads any block of the disk into the start of the array, and returns its length. */
+  /** Reads any block of the disk into the start of the array, and returns its length. 
+ * @throws FailureException for example with {@code SOURCE_CORRUPT} if a stored block is damaged, or with {@code FILE_REFUSED} if the user's file cannot be read
+ */
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
@@ -59,7 +60,7 @@ public interface Disk extends AutoCloseable {
 
   /** Whether the first {@code length} bytes are all zero. */
   static boolean isZero(byte[] bytes, int length) {
-    // They are if the first one is zero, and they equal themselves shifted by one byte.
+    // All bytes are zero if the first one is zero, and each byte equals the next one.
     return length == 0 || (bytes[0] == 0 && Arrays.equals(bytes, 0, length - 1, bytes, 1, length));
   }
 

@@ -53,7 +53,7 @@ public final class DiskHashes {
     }
   }
 
-  /** Takes each segment at most once, in any order. Segments without data may be left out. */
+  /** Builds the list from distinct segments, in any order. Segments without data may be left out. */
   public DiskHashes(SnapshotGeometry geometry, Collection<Segment> segments) {
     this.geometry = geometry;
     this.segments =
@@ -72,7 +72,9 @@ public final class DiskHashes {
     this.digest = DiskDigest.of(sha256.digest(encode()));
   }
 
-  /** Reads the result of {@link #encode}. The caller must still {@link #require} its digest. */
+  /** Reads the result of {@link #encode}. The caller must still {@link #require} its digest. 
+ * @throws MessageFormatException if the list is truncated, or a segment is out of order or range
+ */
   public static DiskHashes decode(SnapshotGeometry geometry, byte[] encoded)
       throws MessageFormatException {
     List<Segment> segments = new ArrayList<>();
@@ -135,8 +137,7 @@ public final class DiskHashes {
   }
 
   /**
-   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. As for
-   * {@link #contains}, none is if that disk has another size.
+   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. If the older disk has another size, all segments count as changed.
    */
   public List<Blocks> changedSince(DiskHashes older) {
     if (!geometry.equals(older.geometry)) {
@@ -170,7 +171,8 @@ public final class DiskHashes {
         .isPresent();
   }
 
-  /** Fails with {@code DIGEST_MISMATCH} unless this disk has these blocks. */
+  /** Verifies the block hashes of one segment.
+ * @throws FailureException with {@code DIGEST_MISMATCH} if this disk does not have these blocks */
   public void require(BlockHashes hashes) throws FailureException {
     if (!contains(hashes)) {
       throw new FailureException(
@@ -179,7 +181,8 @@ public final class DiskHashes {
     }
   }
 
-  /** Fails with {@code DIGEST_MISMATCH} unless this is the list of the disk with that digest. */
+  /** Verifies this list against a disk's digest.
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the list has another digest */
   public void require(DiskDigest expected) throws FailureException {
     if (!digest.equals(expected)) {
       throw new FailureException(

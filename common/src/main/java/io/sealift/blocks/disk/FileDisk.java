@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /**
  * A raw disk in a file. Holes are not read at all, and blocks of zeros are read once. Of a block
  * with data, only the first bytes are read twice. If the disk is larger than its file, the rest is
- * zeros. Safe for use by as many threads as its file.
+ * zeros. Thread-safe if the file is.
  */
 public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implements Disk {
   private static final int PROBE_BYTES = 4 << 10;
@@ -89,7 +89,7 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
     Arrays.fill(into, held, length, (byte) 0);
   }
 
-  /** Leaves the file open for its owner. */
+  /** Does not close the file, because the caller owns it. */
   @Override
   public void close() {}
 }

@@ -10,8 +10,7 @@ import com.github.luben.zstd.ZstdException;
  * <p>Never compare frames: releases of zstd compress equal blocks differently.
  */
 public final class Frames {
-  // Images of Linux systems become 2.5 times smaller. Level 3 saves little more, in 1.4 times the
-  // time.
+  // At this zstd level, Linux images become 2.5 times smaller. Level 3 saves little more, and takes 1.4 times as long.
   private static final int LEVEL = 1;
 
   private Frames() {}

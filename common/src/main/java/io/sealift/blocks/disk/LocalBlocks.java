@@ -3,7 +3,7 @@ package io.sealift.blocks.disk;
 import io.sealift.model.FailureException;
 
 /**
- * Blocks that a receiver may have already. They prove nothing, so each is checked against its hash.
+ * Blocks that a receiver may have already. They are not trusted, so the receiver checks each block against its hash.
  */
 public interface LocalBlocks {
   /** Returns those of the wanted blocks that may be here, at the same place. */

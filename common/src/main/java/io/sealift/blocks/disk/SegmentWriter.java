@@ -5,6 +5,6 @@ import io.sealift.model.FailureException;
 /** Takes the blocks of one segment, each at most once and in any order. */
 @FunctionalInterface
 public interface SegmentWriter {
-  /** Takes a block. Must not keep its buffer. */
+  /** Writes a verified block. The caller reuses the buffer, so the writer must not keep it. */
   void write(CheckedBlock block) throws FailureException;
 }

@@ -16,10 +16,10 @@ import java.nio.ByteOrder;
  * and 12 bits for the place in the page.
  */
 final class Anchors {
-  /** For a page that is too short. */
+  /** The value for a page that is too short to have an anchor. */
   static final long NONE = 0;
 
-  /** Shorter texts are often equal in unrelated programs, and each match costs a block's read. */
+  /** The number of bytes that an anchor hashes. Shorter sequences often match in unrelated programs, and each match costs the read of a block. */
   private static final int BYTES = 64;
 
   private static final long OFFSET_MASK = Pages.BYTES - 1;
@@ -48,7 +48,7 @@ final class Anchors {
     return last < start ? NONE : (pages.hash(plain, place, BYTES) & ~OFFSET_MASK) | (place - start);
   }
 
-  /** Like {@link #of}, but with so few bits of the hash that it has {@link Pages#PRINT_BYTES}. */
+  /** Like {@link #of}, but truncates the hash so that the anchor fits into {@link Pages#PRINT_BYTES} bytes. */
   static long shortOf(Pages pages, byte[] plain, int length, int page) {
     long anchor = of(pages, plain, length, page);
     return ((anchor >>> (Long.SIZE - Pages.PRINT_BYTES * Byte.SIZE)) & ~OFFSET_MASK)

@@ -8,17 +8,17 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * All that a sender knows of an older version: the prints of its pages, and an index of them. The
+ * All that a sender knows of an older version: the fingerprints of its pages, and an index of them. The
  * index is complete before the first search, so a patch does not depend on the machine's load.
  *
  * <p>If the memory is too small for all pages, the index has every n-th one. A hit then makes its
  * whole block searchable, because files that were neighbours mostly stay neighbours. Immutable.
  */
 public final class OlderPages {
-  /** The most blocks around the hits of one search. */
+  /** Limits the total size of the blocks that one search indexes in full around its hits. */
   private static final int MAX_NEAR_BYTES = 64 << 20;
 
-  /** One search follows a few places of the older version at once. */
+  /** The number of blocks for which a search caches the fingerprints. A search alternates between a few areas of the older version. */
   private static final int CACHED_BLOCKS = 64;
 
   private final PageTable table;
@@ -121,8 +121,7 @@ public final class OlderPages {
     }
 
     /**
-     * Makes the blocks of these pages searchable, if the index omits pages. Returns whether it
-     * does.
+     * If the index omits pages, indexes all pages of the blocks that contain these hits. Returns false if the index was complete anyway.
      */
     boolean widen(long[] found) throws FailureException {
       if (omitsPages) {

@@ -11,7 +11,7 @@ import java.util.List;
  * decrypted and decompressed once. Confined to one thread.
  */
 final class OlderReads {
-  /** Zstd would take a dictionary that starts with its magic number for one with tables. */
+  /** The number of zeros before a dictionary's content. Without them, zstd could mistake raw content that starts with its magic number for a trained dictionary. */
   static final int DICTIONARY_START = 8;
 
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
@@ -37,10 +37,10 @@ final class OlderReads {
   }
 
   /**
-   * Bytes that cannot be read stay as they are. The blocks that need them then fail their check.
+   * Runs all reads. Unreadable ranges are skipped, so the blocks that need them later fail their hash check.
    */
   void run(OlderVersion older, StopSignal stop) throws FailureException {
-    // Whole runs could overlap, and so make two blocks take turns thousands of times.
+    // Split the reads at block boundaries. Otherwise overlapping reads could load the same two blocks in turn thousands of times.
     List<Read> pieces = new ArrayList<>();
     int blockBytes = older.blockBytes();
     for (Read read : reads) {

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An older version of a disk. Its data need not be sent again. Only here does damage mean "not
- * there": more is sent, and the result is the same. Used by one thread at a time.
+ * The base of a delta transfer: an older version of the disk, with data that need not be sent again. Damaged data in the base counts as absent, so more is sent, and the result is the same. Used by one thread at a time.
  */
 public final class OlderVersion implements LocalBlocks, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(OlderVersion.class);
@@ -51,16 +50,17 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     this.opened = opened;
   }
 
-  /** For a transfer without an older version. */
+  /** Returns an empty base, for a transfer without an older version. */
   public static OlderVersion none() {
     return new OlderVersion(Optional.empty());
   }
 
   /**
-   * Opens an older version. It holds nothing if that fails, or if its blocks have other sizes.
+   * Opens an older version. Returns an empty base if that fails, or if its blocks have other sizes.
    *
-   * @param newer the geometry of the disk that is received
-   */
+   * @param newer the geometry of the disk that is received 
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
+ */
   public static OlderVersion open(Opener opener, SnapshotGeometry newer) throws FailureException {
     try {
       Disk disk = opener.open();
@@ -75,12 +75,13 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     return none();
   }
 
-  /** An open disk with the blocks of the newer one. */
+  /** Wraps an open disk, which must have the same block and segment sizes as the newer disk. */
   public static OlderVersion of(Disk disk) {
     return new OlderVersion(Optional.of(new Opened(disk, () -> disk)));
   }
 
-  /** False if there is none, or if it may no longer be read. Throws only in an outage. */
+  /** Whether an older version exists, and may still be read.
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} */
   public boolean isPresent() throws FailureException {
     if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
       try {
@@ -95,7 +96,9 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     return opened.isPresent() && !isWithdrawn;
   }
 
-  /** Returns the hashes of a segment's blocks. Empty if they cannot be read. */
+  /** Returns the hashes of a segment's blocks. Empty if they cannot be read. 
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
+ */
   public Optional<BlockHashes> hashes(int segment) throws FailureException {
     return ask(segment, () -> disk().hashes(segment));
   }
@@ -123,7 +126,7 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     T answer() throws FailureException;
   }
 
-  /** Empty if the disk has no such segment, or cannot answer. */
+  /** Runs a read of one segment. Empty if the disk has no such segment, or the read fails. */
   private <T> Optional<T> ask(int segment, Question<T> question) throws FailureException {
     try {
       return has(segment) ? Optional.of(question.answer()) : Optional.empty();
@@ -141,22 +144,22 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
     return opened.orElseThrow().disk();
   }
 
-  /** At most this many bytes are in blocks with data. */
+  /** An upper bound for the size of all blocks that hold data. */
   long maxDataBytes() {
     return opened.map(own -> own.disk().maxDataBytes()).orElse(0L);
   }
 
-  /** The size of its blocks. Without an older version, any size will do. */
+  /** The older version's block size, or an arbitrary value if there is no older version. */
   int blockBytes() {
     return opened.map(own -> own.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
   }
 
-  /** Only if it {@link #isPresent}. */
+  /** The older version's geometry. Call it only if {@link #isPresent} is true. */
   SnapshotGeometry geometry() {
     return disk().geometry();
   }
 
-  /** Waiting for a store or a key is cheaper than sending everything over a slow link. */
+  /** Rethrows an outage of the store or key service, because waiting is cheaper than sending everything over a slow link. */
   private static void requireNoOutage(FailureException cause) throws FailureException {
     if (cause.code().isServiceOutage()) {
       throw cause;

@@ -5,8 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Finds pages of a disk by keys: their fingerprints or {@link Anchors}. The first page with a key
- * stays. May be read by many threads once it is filled.
+ * A hash table with linear probing, from fingerprints or {@link Anchors} to page numbers. If pages share a key, the first page is kept. May be read by many threads once it is filled.
  */
 final class PageIndex {
   static final int BYTES_PER_KEY = 8;
@@ -21,11 +20,11 @@ final class PageIndex {
   private static final long NUMBER_MASK = 0xFFFF_FFFFL;
 
   /**
-   * A hostile receiver can choose keys with the same place. Honest ones almost never get this far.
+   * Limits the probes of one lookup, because a hostile receiver can choose keys that collide. Honest keys almost never reach the limit.
    */
   private static final int MAX_TRIES = 1024;
 
-  /** All entries, and a byte because a long is read for each of them. An entry of 0 is free. */
+  /** The packed entries, plus one byte of padding, because each 7-byte entry is read as a long. An entry of 0 is free. */
   private final byte[] entries;
 
   private final int places;
@@ -35,7 +34,7 @@ final class PageIndex {
   /** Creates an index for up to this number of keys. */
   PageIndex(int keys) {
     this.free = keys;
-    // One place in eight stays free, so that a search ends soon.
+    // One slot in eight stays free, which keeps probe sequences short.
     this.places = (int) (keys * (long) BYTES_PER_KEY / ENTRY_BYTES) + 2;
     this.entries = new byte[places * ENTRY_BYTES + 1];
   }
@@ -66,9 +65,9 @@ final class PageIndex {
     return (long) LONGS.get(entries, place * ENTRY_BYTES) & ENTRY_MASK;
   }
 
-  /** Returns the place of an equal page, or the free place for it, or -1. */
+  /** Returns the slot that holds this key, or the free slot for it, or -1 after too many probes. */
   private int place(long mixed) {
-    // The upper half of the key chooses the first place, and 3 other bytes are compared.
+    // The upper half of the key chooses the first slot, and 3 other bytes are compared.
     long wanted = (mixed << Integer.SIZE) & ENTRY_MASK;
     int place = (int) (((mixed >>> Integer.SIZE) * places) >>> Integer.SIZE);
     for (int tries = 0; tries < MAX_TRIES; tries++) {

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Finds the bytes of some blocks in an older version: first as whole pages, and then at any offset.
- * It needs only the older version's prints, and none of its bytes. Confined to one thread.
+ * It needs only the older version's fingerprints, and none of its bytes. Confined to one thread.
  */
 final class PageMatcher {
   private final OlderPages older;
@@ -55,7 +55,7 @@ final class PageMatcher {
     addSteps();
   }
 
-  /** Together, they cover all bytes. */
+  /** Returns the patch instructions, which together produce all searched bytes. */
   List<Step> steps() {
     return steps;
   }
@@ -72,7 +72,7 @@ final class PageMatcher {
 
   private void findEqual(long[] places) throws FailureException {
     for (int page = 0; page < equal.length; page++) {
-      // Long runs are cheap to describe and to read, so the neighbour comes before the index.
+      // Try the old page after the previous match before the index, because long runs are cheap to encode and to read.
       long next = page > 0 && equal[page - 1] >= 0 ? equal[page - 1] + 1 : -1;
       if (isOpen(page) && !take(page, next) && !take(page, places[page])) {
         var unused = take(page, search.withFingerprint(fingerprints[page]));

@@ -18,7 +18,7 @@ final class PagePrints {
   }
 
   /**
-   * Reads a block, and returns its prints. Bytes that cannot be read get none.
+   * Reads a block, and returns its fingerprints. Bytes that cannot be read get none.
    *
    * @param plain has the size of a block; the caller must wipe it
    */
@@ -37,7 +37,7 @@ final class PagePrints {
     return prints;
   }
 
-  /** Returns the number at this index. After the end, that is 0. */
+  /** Returns the fingerprint or anchor at this index, or 0 beyond the end of the array. */
   static long get(byte[] prints, int index) {
     long value = 0;
     int end = Math.min(prints.length, (index + 1) * Pages.PRINT_BYTES);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link PagePrints} of an older version. They take 0.3 % of its data, which is too much for
- * the memory, so they are in a temporary file. Prints can identify known data, so the file is
+ * the memory, so they are in a temporary file. Fingerprints can identify known data, so the file is
  * encrypted under a key that only this object has. Safe for use by many threads.
  */
 public final class PageTable implements AutoCloseable {
@@ -48,7 +48,8 @@ public final class PageTable implements AutoCloseable {
    */
   private final NavigableMap<Integer, BitSet> known = new TreeMap<>();
 
-  /** Creates an empty table, in a file of this directory that has no name. */
+  /** Creates an empty table, in an unlinked temporary file of this directory.
+ * @throws FailureException with {@code FILE_REFUSED} if the file cannot be created */
   public PageTable(SnapshotGeometry geometry, Pages pages, Reuse reuse, Path directory)
       throws FailureException {
     this.geometry = geometry;
@@ -90,8 +91,9 @@ public final class PageTable implements AutoCloseable {
 
   /**
    * Reads these blocks of the older version, and adds them. Threads may add different blocks at
-   * once.
-   */
+   * once. 
+ * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written
+ */
   public void add(Blocks blocks, OlderVersion older, StopSignal stop) throws FailureException {
     byte[] plain = new byte[geometry.blockSizeBytes()];
     try {
@@ -141,7 +143,7 @@ public final class PageTable implements AutoCloseable {
     return known.values().stream().mapToLong(BitSet::cardinality).sum() * geometry.blockSizeBytes();
   }
 
-  /** Returns the prints of a block, counted over the whole disk. Empty if the table lacks it. */
+  /** Returns the fingerprints of a block, counted over the whole disk. Empty if the table lacks it. */
   synchronized byte[] read(long number) throws FailureException {
     long perSegment = geometry.segmentSizeBytes() / geometry.blockSizeBytes();
     @Nullable BitSet blocks = known.get((int) (number / perSegment));

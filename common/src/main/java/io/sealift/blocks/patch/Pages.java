@@ -35,13 +35,13 @@ public final class Pages {
     this.hasher = Hashing.xxh3_64(seed);
   }
 
-  /** Fingerprints that depend on these bytes. Both sides of a transfer must use the same ones. */
+  /** Returns a hasher with this seed. Both sides of a transfer must use the same seed. */
   public static Pages of(byte[] seed) {
     return new Pages(ByteBuffer.wrap(Hashes.newSha256().digest(seed)).getLong());
   }
 
   /**
-   * Fingerprints for the import of a snapshot. They need no secret, because they cross encrypted.
+   * Returns the hasher for the import of a snapshot. Its seed need not be secret, because the fingerprints are sent encrypted.
    */
   public static Pages of(SnapshotId snapshot) {
     return new Pages(snapshot.value().hashCode());

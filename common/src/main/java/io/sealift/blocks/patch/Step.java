@@ -3,7 +3,7 @@ package io.sealift.blocks.patch;
 import java.util.List;
 
 /**
- * Says where the next bytes of a unit come from.
+ * One instruction of a patch: copy bytes from the older version, write zeros, or insert new bytes.
  *
  * @param length in bytes, at least 1
  * @param from their position in the older version, or {@link #ZEROS}, or {@link #NEW}
@@ -11,19 +11,19 @@ import java.util.List;
 record Step(int length, long from) {
   static final long ZEROS = -1;
 
-  /** The bytes are in the unit's zstd frame. */
+  /** The bytes are in the patch window's zstd frame. */
   static final long NEW = -2;
 
   boolean isCopy() {
     return from >= 0;
   }
 
-  /** Returns a part of this step. */
+  /** Returns a part of this instruction. */
   Step slice(int offset, int bytes) {
     return new Step(bytes, isCopy() ? from + offset : from);
   }
 
-  /** Adds this step to a list, or makes the last one longer if this one continues it. */
+  /** Adds this instruction to a list, or makes the last one longer if this one continues it. */
   void addTo(List<Step> steps) {
     int last = steps.size() - 1;
     if (last >= 0 && steps.get(last).slice(steps.get(last).length, length).equals(this)) {

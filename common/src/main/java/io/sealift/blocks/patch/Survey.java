@@ -23,11 +23,9 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * Learns the prints of an older version that only the receiver has. The sender asks once for the
- * whole disk, and {@link SurveyAnswers} answers. The questions do not depend on their connection,
- * so another one continues where the last one broke.
+ * Fetches the page fingerprints of an older version that only the receiver has, like the signatures of rsync. The sender asks once for the whole disk, and {@link SurveyAnswers} responds. Requests do not depend on their connection, so a new connection can resume the exchange. The formats call it a <em>survey</em>.
  *
- * <p>The <em>outline</em> comes first, and shows which blocks have changed. Prints cost 0.3 % of
+ * <p>The <em>outline</em> comes first, and shows which blocks have changed. Fingerprints cost 0.3 % of
  * their blocks, which is too much for a small change of a large disk. So then the sender asks only
  * for those of the replaced blocks. Used by one thread at a time.
  *
@@ -49,7 +47,7 @@ public final class Survey implements AutoCloseable {
   static final byte PRINTS = 'P';
 
   /**
-   * Old bytes with prints, for each changed byte. The prints then cost at most 5 % of the change.
+   * For each changed byte, the sender may request fingerprints of this many old bytes. Fingerprints then cost at most 5 % of the change.
    */
   private static final int OLD_BYTES_PER_CHANGED = 16;
 
@@ -78,7 +76,7 @@ public final class Survey implements AutoCloseable {
   private List<Blocks> asked = List.of();
 
   /**
-   * Starts a survey.
+   * Starts an exchange.
    *
    * @param directory for the {@link PageTable}
    * @param answerBytes the longest answer that the connection can carry: {@link #MAX_OUTLINE_BYTES}
@@ -94,7 +92,7 @@ public final class Survey implements AutoCloseable {
     this.answerBytes = answerBytes;
   }
 
-  /** Returns the same question until it is answered. Empty if the survey is complete. */
+  /** Returns the next request, which stays the same until its response is accepted. Empty if the exchange is complete. */
   public Optional<byte[]> question() {
     ByteBuffer out = ByteBuffer.allocate(MAX_OUTLINE_BYTES);
     if (nextSegment.isPresent()) {
@@ -108,21 +106,23 @@ public final class Survey implements AutoCloseable {
         : Optional.of(Arrays.copyOf(out.array(), out.position()));
   }
 
-  /** The result of a complete survey. Empty if the receiver has no older version. */
+  /** The result of a complete exchange. Empty if the receiver has no older version. */
   public Optional<PageTable> table() {
     return table;
   }
 
   /**
    * Returns the blocks of a segment that the receiver has at the same place. A patch must leave
-   * them out: the {@link #table} may lack their prints, so their bytes would cross as new ones. Any
-   * thread may call this when the survey is complete.
+   * them out: the {@link #table} may lack their fingerprints, so their bytes would cross as new ones. Any
+   * thread may call this when the exchange is complete.
    */
   public BitSet unchangedIn(int segment) {
     return Optional.ofNullable(unchanged.get(segment)).map(Blocks::toBitSet).orElseGet(BitSet::new);
   }
 
-  /** Takes the answer to the {@link #question}. After a failure, the question stays. */
+  /** Processes the response to {@link #question}. After a failure, the same request can be sent again.
+ * @throws MessageFormatException if the response is malformed
+ * @throws FailureException with {@code FILE_REFUSED} if the temporary file cannot be written */
   public void accept(byte[] answer, NewerHashes hashes)
       throws FailureException, MessageFormatException {
     try {
@@ -145,7 +145,7 @@ public final class Survey implements AutoCloseable {
     int next = in.getInt();
     require(size >= 0 && size <= SnapshotGeometry.MAX_SIZE_BYTES);
     require(size / newer.geometry().segmentSizeBytes() < Integer.MAX_VALUE);
-    // Otherwise a receiver could cause the same question for ever.
+    // The segment number must advance, or a receiver could keep the sender in an endless loop.
     require(next == 0 || next > nextSegment.orElseThrow());
     SnapshotGeometry own = newer.geometry();
     SnapshotGeometry older =
@@ -154,7 +154,7 @@ public final class Survey implements AutoCloseable {
             .orElse(
                 new SnapshotGeometry(
                     Math.max(1, size), own.blockSizeBytes(), own.segmentSizeBytes()));
-    // All is checked before any work, so that a refused answer costs nothing and changes nothing.
+    // Validate the whole response first, so that a refused response costs nothing and changes nothing.
     List<Outlined> entries = readOutline(in, older);
     int last = entries.isEmpty() ? -1 : entries.get(entries.size() - 1).blocks().segment();
     require(next == 0 || (next > last && next < older.segmentCount()));
@@ -176,10 +176,10 @@ public final class Survey implements AutoCloseable {
     }
   }
 
-  /** One segment of an outline, with a mark for each block. */
+  /** One segment of an outline, with a 32-bit checksum for each block. */
   private record Outlined(Blocks blocks, IntBuffer marks) {}
 
-  /** Each segment comes once, so a receiver cannot make the sender read one again and again. */
+  /** Parses an outline. Segments must ascend, so a receiver cannot make the sender read one segment repeatedly. */
   private List<Outlined> readOutline(ByteBuffer in, SnapshotGeometry older)
       throws MessageFormatException {
     List<Outlined> entries = new ArrayList<>();
@@ -208,12 +208,12 @@ public final class Survey implements AutoCloseable {
     return equal;
   }
 
-  /** Tells equal blocks from others well enough. After a mistake, one block crosses whole. */
+  /** Returns a 32-bit checksum for comparing blocks. A collision only causes one block to be sent whole. */
   static int mark(Pages pages, BlockHashes hashes, int block) {
     return (int) pages.hash(hashes.of(block), 0, BlockHash.LENGTH);
   }
 
-  /** Keeps no more than could be wanted, so a receiver cannot fill the memory with a large disk. */
+  /** Records the replaced and the equal blocks of a segment. The replaced blocks are capped, so a receiver cannot exhaust the memory by claiming a large disk. */
   private void note(Blocks replaced, Blocks equal) {
     if (!replaced.isEmpty()
         && wantedBytes < OLD_BYTES_PER_CHANGED * newerBytes

@@ -13,15 +13,13 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Answers the questions of a {@link Survey} from the receiver's older version. A sender gets each
- * answer about once, so it cannot use up a metered link. Confined to the thread of its older
- * version.
+ * Answers the questions of a {@link Survey} from the receiver's older version. The total size of the responses is limited, so a sender cannot use up a metered link. Confined to the thread of its older version.
  */
 public final class SurveyAnswers {
-  /** All answers together have 1/256 of the data, if its blocks are as small as they can be. */
+  /** The budget for responses is the data size divided by this number. An honest sender needs 1/256 of the data size, even with the smallest blocks. */
   private static final int DATA_PER_ANSWER_BYTE = 128;
 
-  /** What a short answer counts, so that empty questions end, too. */
+  /** The minimum that a response costs of the budget, so that empty requests are limited too. */
   private static final int LEAST_BYTES = 4096;
 
   private final OlderVersion older;
@@ -41,7 +39,8 @@ public final class SurveyAnswers {
     this.budget = 2L * Survey.MAX_ANSWER_BYTES + older.maxDataBytes() / DATA_PER_ANSWER_BYTE;
   }
 
-  /** Returns the answer. Refuses a malformed question, and one too many. */
+  /** Returns the response to one request of the sender.
+ * @throws MessageFormatException if the request is malformed, or the budget for responses is used up */
   public byte[] answer(byte[] question) throws FailureException, MessageFormatException {
     require(budget > 0, "asks about the older version again and again");
     ByteBuffer in = ByteBuffer.wrap(question);

@@ -7,33 +7,33 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A part of a patch, which can be applied without the others. {@link UnitPlan} describes its bytes.
+ * A part of a patch that can be applied without the others, like a window of VCDIFF (RFC 3284). The formats call it a <em>unit</em>. {@link UnitPlan} describes its bytes.
  *
  * @param blocks the blocks that it produces
  */
 @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
 public record Unit(Blocks blocks, byte[] bytes) {
-  /** The most plain bytes in the blocks of a unit: 16 usual blocks. */
+  /** The most plain bytes in the blocks of a patch window: 16 usual blocks. */
   public static final int MAX_PLAIN_BYTES = 8 << 20;
 
-  /** The most old bytes in a unit's dictionary. */
+  /** The most old bytes in a patch window's dictionary. */
   static final int MAX_DICTIONARY_BYTES = 6 << 20;
 
-  /** Lengths are multiples of this, so that they say less about the content. */
+  /** Encoded patch windows are padded to a multiple of this size, so that their lengths reveal less about the content. */
   static final int PADDING = 4096;
 
-  /** An interruption loses the unit that is on its way, so this is small. */
+  /** The usual limit for the new bytes of a patch window. It is small, because an interruption loses the window in transit. */
   private static final int NEW_BYTES = 2 << 20;
 
-  /** For the steps, for the dictionary's pages, and for zstd's growth of random bytes. */
+  /** Extra space in a patch window: for the instructions, the list of dictionary pages, and zstd's overhead on incompressible data. */
   private static final int PLAN_BYTES = 192 << 10;
 
-  /** The most bytes that a unit does not take from the older version. */
+  /** The most bytes that a patch window does not take from the older version. */
   static int maxNewBytes(SnapshotGeometry geometry) {
     return Math.max(NEW_BYTES, geometry.blockSizeBytes());
   }
 
-  /** The length of the longest unit of this disk, in bytes. */
+  /** The length of the longest patch window of this disk, in bytes. */
   public static int maxBytes(SnapshotGeometry geometry) {
     return maxNewBytes(geometry) + PLAN_BYTES;
   }
@@ -44,7 +44,9 @@ public record Unit(Blocks blocks, byte[] bytes) {
     return ByteBuffer.allocate(bitmap.length + bytes.length).put(bitmap).put(bytes).array();
   }
 
-  /** Reads the result of {@link #encode}. */
+  /** Reads the result of {@link #encode}. 
+ * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
+ */
   public static Unit decode(SnapshotGeometry geometry, int segment, byte[] encoded)
       throws MessageFormatException {
     ByteBuffer in = ByteBuffer.wrap(encoded);

@@ -9,16 +9,15 @@ import io.sealift.protocol.message.MessageFormatException;
 import java.nio.ByteBuffer;
 
 /**
- * Puts the blocks of units together. It trusts no unit, and its result proves nothing: the caller
- * must check each block against its hash.
+ * Reconstructs blocks from patch windows and the older version. The windows are untrusted, so the caller must check each resulting block against its hash.
  *
  * @param reuse what the sender may use
  */
 public record UnitApplier(OlderVersion older, Reuse reuse, StopSignal stop) {
   /**
-   * Returns an array of the buffers, which starts with the unit's blocks, one after the other.
+   * Returns an array of the buffers, which starts with the patch window's blocks, one after the other.
    *
-   * @throws MessageFormatException if the unit is malformed, exceeds a limit, or uses more of the
+   * @throws MessageFormatException if the window is malformed, exceeds a limit, or uses more of the
    *     older version than its sender may
    */
   public byte[] apply(Unit unit, UnitBuffers buffers)
@@ -48,7 +47,7 @@ public record UnitApplier(OlderVersion older, Reuse reuse, StopSignal stop) {
     return plain;
   }
 
-  /** In one call, zstd needs no memory for a window, whatever the frame claims. */
+  /** Decompresses the new bytes in a single call, so that zstd allocates no history buffer of a size that the sender chooses. */
   @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole unit.
   private static byte[] decompress(
       ByteBuffer frame, UnitPlan plan, byte[] dictionary, UnitBuffers buffers)

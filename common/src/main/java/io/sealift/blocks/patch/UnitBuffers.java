@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The memory to make or apply one unit at a time. The arrays grow when they are needed. Used by one
+ * The memory to make or apply one patch window at a time. The arrays grow when they are needed. Used by one
  * thread at a time.
  */
 public final class UnitBuffers {
@@ -20,14 +20,14 @@ public final class UnitBuffers {
   final Buffer fresh = new Buffer();
   final Buffer frame = new Buffer();
 
-  /** Lends buffers to one unit after the other. */
+  /** Lends buffers to one patch window after the other. */
   @FunctionalInterface
   public interface Lender {
     /** Runs the work when buffers are free. The work must not wait for a network. */
     void lend(Work work) throws FailureException;
   }
 
-  /** Work on one unit. */
+  /** Work on one patch window. */
   @FunctionalInterface
   public interface Work {
     void run(UnitBuffers buffers) throws FailureException;

@@ -14,17 +14,17 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A unit that grows block by block, until it is compressed. Confined to one thread. */
+/** A patch window that grows block by block, until it is compressed. Confined to one thread. */
 final class UnitDraft {
   /**
-   * Level 3 takes half the time, and sends a tenth more. A source pays once, and each site saves.
+   * The zstd level for patches. Level 3 takes half the time, but sends a tenth more. The source compresses only once, and every site saves the bytes.
    */
   private static final int LEVEL = 9;
 
-  /** For a first import, in which all bytes are new. A core then compresses about 250 MB/s. */
+  /** The zstd level for a first import, in which all bytes are new. A core then compresses about 250 MB/s. */
   private static final int FAST_LEVEL = 3;
 
-  /** 16 MiB, so that the new bytes reach the start of the dictionary. */
+  /** Lets zstd look back 16 MiB, so that new bytes can refer to the start of the dictionary. */
   private static final int WINDOW_LOG = 24;
 
   private static final int MAX_DICTIONARY_PAGES = Unit.MAX_DICTIONARY_BYTES / Pages.BYTES;
@@ -33,13 +33,13 @@ final class UnitDraft {
   private final List<Step> steps = new ArrayList<>();
   private final NavigableSet<Long> dictionary = new TreeSet<>();
 
-  /** The new bytes, as runs of the maker's buffer. */
+  /** The new bytes, as runs of the encoder's buffer. */
   private final List<Step> fresh = new ArrayList<>();
 
   private int newBytes;
 
   /**
-   * One block of the maker's buffer.
+   * One block of the encoder's buffer.
    *
    * @param start its position in the buffer
    * @param near old pages that resemble its new bytes
@@ -78,9 +78,9 @@ final class UnitDraft {
   }
 
   /**
-   * Returns the unit's bytes.
+   * Returns the patch window's bytes.
    *
-   * @param plain the maker's buffer
+   * @param plain the encoder's buffer
    * @param isFast whether time matters more than bytes
    */
   byte[] compress(

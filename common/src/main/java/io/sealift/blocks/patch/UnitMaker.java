@@ -16,29 +16,29 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Makes the units for changed blocks of a disk. The same blocks and the same older version always
- * give the same units. Confined to one thread, like its disks.
+ * Makes the patch windows for changed blocks of a disk. The same blocks and the same older version always
+ * give the same windows. Confined to one thread, like its disks.
  *
- * @param pages empty without an older version. The units are then only compressed
+ * @param pages empty without an older version. The windows are then only compressed
  * @param bytes the older version, if the sender has it. Its similar pages then serve as zstd's
  *     dictionary, so a file that has changed a little costs little
  */
 public record UnitMaker(
     Disk newer, Optional<OlderPages> pages, OlderVersion bytes, StopSignal stop) {
   /**
-   * The old pages on each side of a similar one. Changes move the bytes of a file by a few pages.
+   * The number of old pages on each side of a similar page that join the dictionary. Changes move the bytes of a file by a few pages.
    */
   private static final int AROUND = 8;
 
-  /** Takes the units of a patch, in the order of their blocks. */
+  /** Takes the windows of a patch, in the order of their blocks. */
   @FunctionalInterface
   public interface Sink {
     void accept(Unit unit) throws FailureException;
   }
 
   /**
-   * Makes units for these blocks, which hold data. It leaves out the blocks that the older version
-   * has at the same place, and those that a unit would not make shorter.
+   * Makes patch windows for these blocks, which hold data. It leaves out the blocks that the older version
+   * has at the same place, and those that a window would not make shorter.
    *
    * @param sink is called while no buffers are borrowed
    */
@@ -88,7 +88,7 @@ public record UnitMaker(
     return plain.array();
   }
 
-  /** Searches all blocks together, because moved data lies across their ends. */
+  /** Searches all blocks together, because moved data crosses block boundaries. */
   private List<UnitDraft.Block> search(Blocks window, byte[] plain) throws FailureException {
     int length = (int) window.bytes();
     long[] places = places(window);
@@ -130,7 +130,7 @@ public record UnitMaker(
         .toArray();
   }
 
-  /** Removes the steps for the next bytes, and returns them. */
+  /** Removes the instructions for the next bytes, and returns them. */
   private static List<Step> take(Deque<Step> steps, int bytes) {
     List<Step> taken = new ArrayList<>();
     for (int left = bytes; left > 0; ) {
@@ -154,7 +154,7 @@ public record UnitMaker(
       if (steps.get(i).from() != Step.NEW) {
         continue;
       }
-      // A change rarely starts and ends with a page.
+      // Changes are rarely page-aligned, so add the old pages next to the neighbouring copies.
       if (i > 0 && steps.get(i - 1).isCopy()) {
         near.add((steps.get(i - 1).from() + steps.get(i - 1).length()) / Pages.BYTES);
       }

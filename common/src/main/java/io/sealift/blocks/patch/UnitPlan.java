@@ -27,7 +27,7 @@ record UnitPlan(List<Step> dictionary, List<Step> steps) {
   private static final int DIGIT_MASK = 0x7F;
   private static final int MORE = 0x80;
 
-  /** Each step may cost the read of an old block. A maker needs at most three for a page. */
+  /** Limits the instructions, because each may cost the read of an old block. An honest encoder needs at most three for a page. */
   private static final int MAX_STEPS_PER_PAGE = 3;
 
   int newBytes() {
@@ -38,7 +38,7 @@ record UnitPlan(List<Step> dictionary, List<Step> steps) {
     return dictionary.stream().mapToInt(Step::length).sum();
   }
 
-  /** Returns the bytes of a unit with the first {@code length} bytes of this frame. */
+  /** Returns the bytes of a patch window with the first {@code length} bytes of this frame. */
   byte[] encode(byte[] frame, int length) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     write(out, dictionary.size());
@@ -72,8 +72,7 @@ record UnitPlan(List<Step> dictionary, List<Step> steps) {
   }
 
   /**
-   * Reads the plan for these blocks, and leaves the buffer around the frame. Refuses all that a
-   * hostile sender could use to exhaust memory or time, or to test more than it may.
+   * Reads the plan for these blocks, and sets the buffer's position and limit to the zstd frame. Refuses plans with which a hostile sender could exhaust memory or time, or probe the older version more finely than {@code reuse} allows.
    */
   static UnitPlan decode(ByteBuffer in, Blocks blocks, Reuse reuse) throws MessageFormatException {
     require(blocks.bytes() <= Unit.MAX_PLAIN_BYTES, "has too many blocks");
@@ -123,7 +122,7 @@ record UnitPlan(List<Step> dictionary, List<Step> steps) {
     return new Step(length, from);
   }
 
-  /** A page must not lie across two blocks either, because each block has its own hash. */
+  /** Whether the plan copies only whole, aligned pages, and has no dictionary. The destination must be aligned too, because a page across two blocks could be probed in parts. */
   private boolean usesWholePages() {
     int at = 0;
     for (Step step : steps) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Queue;
 
 /**
- * Limits how many units are made or applied at once, because each needs much memory and a whole
+ * Limits how many patch windows are made or applied at once, because each needs much memory and a whole
  * processor. Work gets its buffers in the order of its requests. Safe for use by many threads.
  */
 public final class UnitPool {
@@ -31,13 +31,13 @@ public final class UnitPool {
                     memoryBytes / UnitBuffers.MAX_BYTES));
   }
 
-  /** The number of units that can be worked on at once. */
+  /** The number of patch windows that can be worked on at once. */
   public int count() {
     return count;
   }
 
   /**
-   * Lends buffers to the work with this signal. Work that hangs and was given up no longer counts.
+   * Returns a lender for the work with this stop signal. Buffers of hung work that was abandoned do not count against the limit.
    */
   public UnitBuffers.Lender to(StopSignal stop) {
     return work -> {

@@ -28,7 +28,7 @@ public final class ChannelSource implements SegmentSource {
   private final BlockHashes hashes;
   private final Meter meter;
 
-  /** Counts the bytes of blocks, units and answers that have crossed. May wait, to keep a rate. */
+  /** Counts the transferred bytes of blocks, patches and fingerprints. May block, to enforce a rate limit. */
   @FunctionalInterface
   public interface Meter {
     void crossed(int bytes) throws FailureException;
@@ -43,11 +43,12 @@ public final class ChannelSource implements SegmentSource {
   }
 
   /**
-   * Gets the missing blocks as a patch. Some may stay missing. The sender learns the prints of the
+   * Gets the missing blocks as a patch. Some may stay missing. The sender learns the fingerprints of the
    * older version, and may use any of its bytes, so it must be allowed to read that version anyway.
    *
-   * @param applying is checked while the lender's buffers are in use
-   */
+   * @param applying is checked while the lender's buffers are in use 
+ * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with {@code TRANSFER_CORRUPT} if a message was altered
+ */
   public void patch(
       SegmentReceiver receiver,
       OlderVersion older,
@@ -74,7 +75,7 @@ public final class ChannelSource implements SegmentSource {
     }
   }
 
-  /** Answers the sender's questions until its next unit arrives. Empty after the last one. */
+  /** Answers the sender's questions until its next patch window arrives. Empty after the last one. */
   private Optional<Unit> nextUnit(SurveyAnswers answers)
       throws FailureException, MessageFormatException {
     SnapshotGeometry geometry = hashes.blocks().geometry();
@@ -98,7 +99,7 @@ public final class ChannelSource implements SegmentSource {
     channel.send(Kind.DONE, message);
   }
 
-  /** The sender's claim. Each block is checked against it, and the caller checks the claim. */
+  /** The block hashes that the sender has announced. Each block is checked against them, but the caller must verify them against the digest. */
   public BlockHashes hashes() {
     return hashes;
   }
@@ -118,7 +119,7 @@ public final class ChannelSource implements SegmentSource {
     return all;
   }
 
-  /** Counts a block before it is written, because its note keeps the count for a later attempt. */
+  /** Meters a block before it is written, because the writer saves the byte count with the block, for a later attempt. */
   private CheckedBlock.Frame counted(CheckedBlock.Frame frame) {
     return into -> {
       int length = frame.readInto(into);

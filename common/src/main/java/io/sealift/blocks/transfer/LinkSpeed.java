@@ -5,8 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How fast the blocks of one job arrive, and so whether they should cross as a patch. That pays if
- * the link is slower than the work of both sides. Safe for use by many threads.
+ * Measures how fast the blocks of one job arrive, and decides whether to send a patch. A patch saves time if the link is slower than encoding and applying it. Safe for use by many threads.
  */
 public final class LinkSpeed {
   /**
@@ -29,9 +28,9 @@ public final class LinkSpeed {
   private volatile Optional<Measured> measured = Optional.empty();
 
   /**
-   * The way of one transfer over this link.
+   * Chooses between a patch and whole blocks for one transfer over this link.
    *
-   * @param transfer what its user chose
+   * @param transfer the mode that the user chose
    * @param maxBytesPerSecond its rate limit, or {@link Long#MAX_VALUE}
    */
   public Way way(Transfer transfer, long maxBytesPerSecond) {
@@ -52,7 +51,7 @@ public final class LinkSpeed {
   }
 
   /**
-   * Some blocks that have crossed the link.
+   * A throughput measurement over some received blocks.
    *
    * @param bytes their length on the link
    * @param nanos the sum of the times from the first byte of a block to its last one
@@ -73,9 +72,9 @@ public final class LinkSpeed {
   public enum Way {
     /** Whole blocks, as the sender keeps them. */
     UNCHANGED,
-    /** As the units of a patch. */
+    /** As the windows of a patch. */
     PATCH,
-    /** The first blocks must measure the link. */
+    /** Not decided yet: the receiver must first measure the link with some whole blocks. */
     UNKNOWN
   }
 }

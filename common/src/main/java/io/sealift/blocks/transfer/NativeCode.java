@@ -7,7 +7,7 @@ import io.sealift.security.cipher.AeadEngine;
 public final class NativeCode {
   private NativeCode() {}
 
-  /** A server loads them at its start, because its disk may take no writes at the first block. */
+  /** Loads the native libraries. A server calls this at its start, because its disk may be full or read-only when the first block arrives. */
   public static void load() {
     var unusedCipher = AeadEngine.best();
     int unusedSize = Frames.bufferBytes(0);

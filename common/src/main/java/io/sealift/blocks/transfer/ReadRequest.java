@@ -36,7 +36,7 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
   private static final Pattern PATH =
       Pattern.compile(PREFIX + "([a-z0-9-]{1,64})/(\\d{1,18})/(\\d{1,9})");
 
-  /** Reads a request from its path and its header {@code Sealift-Blocks}. Empty if it is none. */
+  /** Reads a request from its path and its header {@code Sealift-Blocks}. Empty if the path has another form. */
   public static Optional<ReadRequest> parse(String path, String bitmap) {
     Matcher parts = PATH.matcher(path);
     return parts.matches()
@@ -67,7 +67,9 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
     return Hashes.hmacSha256(sessionKey, purpose, path(), bitmap);
   }
 
-  /** Sends the blocks of this disk. A damaged block fails after those before it were sent. */
+  /** Sends the blocks of this disk. A damaged block fails after those before it were sent. 
+ * @throws FailureException with {@code UNSUPPORTED} if the request names invalid blocks, too many, or blocks without data
+ */
   public void answer(Disk disk, SealedChannel channel, Transfer transfer, SegmentSender.Meter meter)
       throws FailureException {
     Blocks blocks = blocks(disk.geometry());
@@ -80,8 +82,9 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
   }
 
   /**
-   * Receives the blocks in ascending order. Fails with {@code DIGEST_MISMATCH} at the first one
-   * that the disk does not have.
+   * Receives the blocks in ascending order. Verifies each block before it is written.
+ * @throws FailureException with {@code DIGEST_MISMATCH} at the first block that does not match, or with {@code TRANSFER_CORRUPT} if a message was altered
+ * @throws RefusedByPeerException if the agent refuses the request
    */
   public void receive(DiskHashes disk, SealedChannel channel, SegmentWriter writer)
       throws FailureException {

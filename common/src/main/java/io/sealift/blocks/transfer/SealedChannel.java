@@ -18,8 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Carries the messages of one upload or one download, in both directions. Nothing is returned or
- * believed unless it opens, and that includes refusals.
+ * Carries the messages of one upload or one download, in both directions. Every message is encrypted and authenticated, including refusals.
  *
  * <p>A frame is the message's kind (1 byte), its length (4 bytes), its ciphertext and its tag. The
  * associated data is the first 5 bytes, and then the block's number (4 bytes, 0 for other kinds).
@@ -28,10 +27,10 @@ import java.util.function.LongConsumer;
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** The hashes of the largest segment. Requests and refusals are shorter. */
+  /** The limit for short messages: the size of the largest segment's hashes. Requests and refusals are shorter. */
   private static final int MAX_MESSAGE_BYTES = BlockHashes.MAX_BYTES;
 
-  /** Far below the minute after which a silent connection counts as broken. */
+  /** The keep-alive interval. It is far below the minute after which a silent connection counts as broken. */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** How long the other side may work between two messages. */
@@ -39,10 +38,10 @@ public final class SealedChannel implements AutoCloseable {
 
   /** The bytes of a connection. Each call fails if the connection is broken or silent. */
   public interface Wire {
-    /** Sends the bytes before the position. It may use them until the next call has returned. */
+    /** Sends the buffer up to its position. The caller must not change the buffer until the next call has returned. */
     void write(ByteBuffer frame) throws FailureException;
 
-    /** Fills the start of the array. Checks the signal, which may write, while it waits. */
+    /** Reads exactly {@code length} bytes. While it waits, it checks the signal, which may write to this connection. */
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
     /** Whether a refusal may have arrived. Never waits. */
@@ -53,11 +52,11 @@ public final class SealedChannel implements AutoCloseable {
   enum Kind {
     /** The sender's first message: the {@link BlockHashes} of the segment. */
     BLOCK_LIST(1),
-    /** A bitmap of blocks. Each of them follows as a message. */
+    /** The receiver requests the blocks in a bitmap. Each block follows as one message. */
     WANT_BLOCKS(2),
     /** A block, which is compressed if it is shorter than its place on the disk. */
     BLOCK(3),
-    /** A bitmap of blocks. Units for most of them follow. */
+    /** The receiver requests a patch for the blocks in a bitmap. The patch may omit some blocks. */
     WANT_UNITS(4),
     /** A {@link Unit}. An empty message follows the last one. */
     UNIT(5),
@@ -67,7 +66,7 @@ public final class SealedChannel implements AutoCloseable {
     REFUSAL(7),
     /** The other side is still working. */
     WAIT(8),
-    /** Before its first unit, a sender makes a {@link Survey}. */
+    /** A request of the {@link Survey}, which the sender completes before it sends a patch. */
     QUESTION(9),
     ANSWER(10),
     /** How many plain bytes of the segment the agent has written so far (8 bytes). */
@@ -156,7 +155,7 @@ public final class SealedChannel implements AutoCloseable {
     send(Kind.STORED, ByteBuffer.allocate(Long.BYTES).putLong(bytes).array());
   }
 
-  /** The listener gets the numbers of the other side's {@link #stored}, while this side reads. */
+  /** Sets the listener for the progress that the peer reports with {@link #stored}. It is called while this side reads. */
   public void onStored(LongConsumer listener) {
     storedListener = listener;
   }
@@ -207,7 +206,7 @@ public final class SealedChannel implements AutoCloseable {
     return new LinkSpeed.Sample(frame.length(), frame.nanos());
   }
 
-  /** For a sender between two blocks: only a refusal may have arrived meanwhile. */
+  /** Throws if the receiver has refused the transfer. A sender calls this between two blocks. */
   void requireNoRefusal() throws FailureException {
     stop.check();
     awaitedNanos = System.nanoTime();
@@ -230,7 +229,7 @@ public final class SealedChannel implements AutoCloseable {
     return frame;
   }
 
-  /** Neither "wait" nor a trickle of bytes may block this side without a limit. */
+  /** Throws after the timeout, so that keep-alives or a trickle of bytes cannot block this side without a limit. */
   private void requireProgress() throws FailureException {
     if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(
@@ -275,7 +274,7 @@ public final class SealedChannel implements AutoCloseable {
     if (arrived.length < length + TransferCipher.TAG_LENGTH) {
       arrived = new byte[length + TransferCipher.TAG_LENGTH];
     }
-    // On a slow link a block may take minutes, while its sender already waits.
+    // Send keep-alives during a long message: on a slow link it may take minutes, while its sender already waits for the response.
     StopSignal waiting =
         kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? whileWorking() : stop;
     wire.read(

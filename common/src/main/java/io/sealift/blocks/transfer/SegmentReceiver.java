@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>{@link #take}: blocks of an interrupted attempt, and equal blocks of the older version.
- *   <li>{@link #apply}: the units of a patch.
+ *   <li>{@link #apply}: the windows of a patch.
  *   <li>{@link #fetch}: whole blocks.
  * </ol>
  *
@@ -46,7 +46,7 @@ public final class SegmentReceiver {
   private final CheckedBlock buffer;
   private final StopSignal stop;
 
-  /** Has its own lock, so that other threads find their next blocks while one applies a unit. */
+  /** The blocks that are written. The set has its own lock, so that other threads find their next blocks while one applies a patch window. */
   private final BitSet written = new BitSet();
 
   /**
@@ -70,12 +70,11 @@ public final class SegmentReceiver {
     }
   }
 
-  /** Takes the missing blocks that the receiver has already. */
+  /** Writes those missing blocks that are available locally and match their hashes. */
   public synchronized void take(LocalBlocks local) throws FailureException {
     for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
       stop.check();
-      // Equal hashes in the tables are not enough. Other regions have the older version's data key,
-      // and may be able to write to its bucket.
+      // Hash the block itself, and do not trust the stored hash. Other regions have the older version's data key, and may be able to write to its bucket.
       if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
         write();
       }
@@ -85,7 +84,7 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way as far as it is known. If it is not, the first blocks measure the link
+   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the link
    */
   public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
       throws FailureException {
@@ -122,7 +121,7 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Writes the missing blocks of a unit, as far as they match. Returns whether none of its blocks
+   * Writes the missing blocks of a patch window, as far as they match. Returns whether none of its blocks
    * is missing now.
    */
   public synchronized boolean apply(Unit unit, UnitApplier applier, UnitBuffers.Lender lender)
@@ -162,7 +161,8 @@ public final class SegmentReceiver {
     }
   }
 
-  /** Gets and writes some missing blocks whole, which no other thread gets. */
+  /** Fetches and writes whole blocks. No other thread may fetch the same blocks.
+ * @throws FailureException with {@code DIGEST_MISMATCH} if a block does not match its hash, or with the code of the source's or writer's failure */
   public void fetch(Blocks part, SegmentSource source) throws FailureException {
     if (!part.isEmpty()) {
       var unused = source.fetch(part, this::accept);

@@ -16,10 +16,10 @@ import java.util.Optional;
  * Answers the requests of a {@link ChannelSource} from a disk. Confined to one thread.
  *
  * @param hashes of the blocks of the segment that hold data. There is at least one
- * @param patch present if this sender makes units
+ * @param patch present if this sender makes windows
  */
 public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch> patch) {
-  /** The most reads of one block that a receiver may cause: for a unit, and whole. */
+  /** The most reads of one block that a receiver may cause: for a patch window, and whole. */
   private static final int MAX_READS = 2;
 
   /** Counts the bytes that a sender has put on the link, or has asked for. */
@@ -32,9 +32,11 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch>
    * Sends the segment: names its blocks, and answers until the receiver has all of them. Returns
    * the receiver's last message.
    *
-   * @param transfer unless it allows compression, there are no units, and blocks that are stored
-   *     compressed cross in full
-   */
+   * @param transfer unless it allows compression, there are no patch windows, and blocks that are stored
+   *     compressed cross in full 
+ * @throws RefusedByPeerException if the receiver refuses the transfer
+ * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or with {@code TRANSFER_CORRUPT} if a message was altered
+ */
   public byte[] serve(SealedChannel channel, Transfer transfer, Meter meter)
       throws FailureException {
     channel.send(Kind.BLOCK_LIST, hashes.encode());

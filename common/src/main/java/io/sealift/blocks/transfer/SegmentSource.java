@@ -11,7 +11,7 @@ import io.sealift.model.FailureException;
 @FunctionalInterface
 public interface SegmentSource {
 
-  /** Gets blocks as the sender keeps them, at least one. Returns how fast they have arrived. */
+  /** Fetches one or more whole blocks in their stored form. Returns how fast they have arrived. */
   LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException;
 
   /** Takes blocks that have arrived. */

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Makes the units for the import of one disk. The first segment that needs them asks the agent
+ * Makes the patch windows for the import of one disk. The first segment that needs them asks the agent
  * about its older version, and the others wait for that. Safe for use by many threads.
  */
 public final class UploadPatch implements AutoCloseable {
@@ -40,7 +40,7 @@ public final class UploadPatch implements AutoCloseable {
     this.indexBytes = indexBytes;
   }
 
-  /** Sends the units for these blocks, and an empty one as their end. */
+  /** Sends the patch windows for these blocks, and an empty one as their end. */
   void send(Disk disk, Blocks wanted, SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
     StopSignal working = channel.whileWorking();

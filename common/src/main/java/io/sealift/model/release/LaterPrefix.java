@@ -8,7 +8,7 @@ public final class LaterPrefix {
   private LaterPrefix() {}
 
   /**
-   * Returns the refusal of such a text.
+   * Returns an exception if the text's prefix has a higher format version than this release knows.
    *
    * @param known this release's prefix, with the number 1
    */
@@ -19,7 +19,8 @@ public final class LaterPrefix {
         : Optional.empty();
   }
 
-  /** Throws that refusal as the cause of an {@link IllegalArgumentException}, for constructors. */
+  /** Refuses a text with a newer prefix, for constructors that cannot throw a checked exception.
+ * @throws IllegalArgumentException with a {@link NewerReleaseException} as its cause */
   public static void refuse(String text, String known) {
     Optional<NewerReleaseException> newer = of(text, known);
     if (newer.isPresent()) {

@@ -28,7 +28,7 @@ public final class NewerReleaseException extends IOException {
     return needed;
   }
 
-  /** Returns the refusal that has caused this failure, if there is one. */
+  /** Finds an exception of this type in the failure's chain of causes. */
   public static Optional<NewerReleaseException> in(Throwable failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(NewerReleaseException.class::isInstance)

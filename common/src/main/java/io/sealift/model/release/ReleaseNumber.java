@@ -21,12 +21,12 @@ public record ReleaseNumber(@JsonValue String text) {
     }
   }
 
-  /** Empty if the text has another form. */
+  /** Parses a release number. Empty if the text has another form. */
   public static Optional<ReleaseNumber> parse(String text) {
-    return Optional.of(text).filter(FORM.asMatchPredicate()).map(ReleaseNumber::new);
+    return FORM.matcher(text).matches() ? Optional.of(new ReleaseNumber(text)) : Optional.empty();
   }
 
-  /** Ignores suffixes, because a candidate has the formats of its release. */
+  /** Compares the numbers and ignores suffixes, because a release candidate uses the formats of its release. */
   public boolean isNewerThan(ReleaseNumber other) {
     return Arrays.compare(numbers(), other.numbers()) > 0;
   }

@@ -19,17 +19,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Opens one connection as RFC 8305 describes: the next address starts when the one before has
+ * Opens one connection with Happy Eyeballs (RFC 8305): the next address starts when the one before has
  * failed or is late, and the first success wins. Each lookup and each attempt has a thread, which
  * reports through a queue. All other state is confined to the caller's thread.
  */
 final class AddressRace {
   private static final Duration HEAD_START = Duration.ofMillis(250);
 
-  /** An address that accepts is most likely right, and a second handshake would slow the first. */
+  /** The delay of the next attempt once an address has accepted. That address is most likely right, and a second TLS handshake would slow the first. */
   private static final Duration HANDSHAKE_HEAD_START = Duration.ofMillis(1500);
 
-  /** A proxy must look up the name and connect, even if the caller expects a server nearby. */
+  /** The minimum timeout for a tunnel. A proxy must look up the name and connect, even if the caller expects a server nearby. */
   private static final int LEAST_TUNNEL_MILLIS = 5_000;
 
   private static final int POLL_MILLIS = 50;
@@ -107,7 +107,7 @@ final class AddressRace {
     startNextAfter(HEAD_START);
     Thread thread = new Thread(work, "dial");
     thread.setDaemon(true);
-    // For example, a machine without IPv6 refuses such an address with an unchecked exception.
+    // Unchecked exceptions also fail the attempt. For example, an IPv6 address causes one on a machine without IPv6.
     thread.setUncaughtExceptionHandler((ended, e) -> failed(way, new IOException(e), false));
     thread.start();
   }
@@ -147,7 +147,7 @@ final class AddressRace {
     }
   }
 
-  /** Among the addresses of a name, one that has accepted tells the most. */
+  /** Records a failed attempt. Among the addresses of one name, it keeps the error of an address that accepted the connection, because that error says the most. */
   private void failed(Way way, IOException cause, boolean isAccepted) {
     String reason =
         cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
@@ -169,7 +169,7 @@ final class AddressRace {
         });
   }
 
-  /** Blames the proxy, unless this process has reached the server without it. */
+  /** Chooses the error to report: that of the proxy, unless this process last reached the server directly. */
   private IOException failure() {
     boolean wasDirect = last.filter(way -> way.proxy().isEmpty()).isPresent();
     Way blamed =

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Finds the two ports of an agent with several addresses. Only the control port has TLS, so the
- * block port is always used at the address where the control port has proved the agent.
+ * block port is always used at the address where the control port has authenticated the agent.
  *
  * @param first the control port at the agent's first address
  */
@@ -28,14 +28,13 @@ public record AgentPorts(Endpoint first, Optional<OtherAddresses> others) {
   /**
    * Dials the block port.
    *
-   * @param proved the way of a TLS connection to the control port
+   * @param proved the route of a TLS connection to the control port
    * @param announced the block port at the agent's first address
    */
   public Dialer block(Way proved, int announced) {
-    return proved.toPort(
-        others
-            .filter(any -> !proved.endpoint().equals(first))
-            .flatMap(OtherAddresses::blockPort)
-            .orElse(announced));
+    if (proved.endpoint().equals(first)) {
+return proved.toPort(announced);
+}
+return proved.toPort(others.flatMap(OtherAddresses::blockPort).orElse(announced));
   }
 }

@@ -30,7 +30,7 @@ public record Dialed(Way way, SocketChannel channel, Socket socket, long roundTr
     try {
       channel.close();
     } catch (IOException e) {
-      // The descriptor is free all the same.
+      // The file descriptor is released even if closing fails.
     }
   }
 }

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to one server, on the first of its ways that works. If all fail, the failure is
+ * Opens connections to one server, on the first of its routes that works. If all fail, the failure is
  * that of the server's first address, which the user knows. Safe for use by many threads.
  *
  * <p>A private address leads to another machine in each network. So a server with several endpoints
@@ -27,7 +27,7 @@ import javax.net.ssl.SSLSocketFactory;
 public record Dialer(List<Way> ways) {
   private static final int MAX_REMEMBERED = 1024;
 
-  /** The last winner starts first, so a process pays only once for a dead address. */
+  /** The last route that worked for each server. It is tried first, so a process waits only once for a dead address. */
   private static final Map<Dialer, Way> WINNERS = new ConcurrentHashMap<>();
 
   public Dialer {
@@ -46,8 +46,9 @@ public record Dialer(List<Way> ways) {
 
   /**
    * Dials a web server: only through the proxy, if the URL needs one. Plain HTTP has no tunnel, so
-   * its connections end at the proxy.
-   */
+   * its connections end at the proxy. 
+ * @throws IOException if the proxy setting is malformed
+ */
   public static Dialer of(URI url, Proxies proxies) throws IOException {
     Optional<HttpProxy> proxy = proxies.proxyFor(url);
     return proxy.isPresent() && !url.getScheme().equals("https")
@@ -55,7 +56,7 @@ public record Dialer(List<Way> ways) {
         : new Dialer(List.of(Way.of(Urls.server(url), proxy)));
   }
 
-  /** Also tries the proxy, but last, because a host must not need it for its own site. */
+  /** Returns a dialer that also tries the proxy. The proxy comes last, because a host must reach its own site without it. */
   public Dialer orThrough(Proxies proxies) {
     List<Way> all = new ArrayList<>(ways);
     try {
@@ -63,13 +64,13 @@ public record Dialer(List<Way> ways) {
         all.add(Way.of(way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
       }
     } catch (IOException malformed) {
-      // The site must work all the same. Each call of the head office names the mistake.
+      // A malformed proxy setting must not block the local site. Requests to the head office report the mistake.
       return this;
     }
     return new Dialer(all);
   }
 
-  /** Also tries this machine, because many routers forward a port only from the outside. */
+  /** Returns a dialer that also tries the loopback address, because many routers forward a port only from the outside. */
   public Dialer orThisMachine() {
     Way own = Way.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
     return Loopback.isLoopback(endpoint().host())
@@ -77,12 +78,12 @@ public record Dialer(List<Way> ways) {
         : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
   }
 
-  /** The server's first endpoint: for messages, and the name that TLS checks on every way. */
+  /** The server's first endpoint: for messages, and the name that TLS checks on every route. */
   public Endpoint endpoint() {
     return ways.get(0).endpoint();
   }
 
-  /** The way of this process's last connection. */
+  /** The route of this process's last connection. */
   public Optional<Way> lastWay() {
     return Optional.ofNullable(WINNERS.get(this));
   }
@@ -90,13 +91,14 @@ public record Dialer(List<Way> ways) {
   /**
    * Connects without TLS. An interrupt ends the wait.
    *
-   * @param reach how long each address may take to accept
-   */
+   * @param reach how long each address may take to accept 
+ * @throws IOException if no route accepts the connection in time
+ */
   public Dialed open(Duration reach) throws IOException {
     return open(reach, () -> {});
   }
 
-  /** The same, but it ends as soon as the check throws. */
+  /** Connects without TLS, and gives up as soon as {@code wanted} throws. */
   public <E extends Exception> Dialed open(Duration reach, Wanted<E> wanted) throws IOException, E {
     return remember(
         new AddressRace(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
@@ -106,14 +108,15 @@ public record Dialer(List<Way> ways) {
    * Connects with TLS. An address counts only after its handshake, so another machine at one of
    * them gets no request, and hides no other address.
    *
-   * @param timeout for each read, also after the handshake
-   */
+   * @param timeout for each read, also after the handshake 
+ * @throws IOException if no route completes the handshake
+ */
   public Dialed openTls(SSLSocketFactory trust, Duration reach, Duration timeout)
       throws IOException {
     return openTls(trust, reach, timeout, () -> {});
   }
 
-  /** The same, but it ends as soon as the check throws. */
+  /** Connects with TLS, and gives up as soon as {@code wanted} throws. */
   public <E extends Exception> Dialed openTls(
       SSLSocketFactory trust, Duration reach, Duration timeout, Wanted<E> wanted)
       throws IOException, E {

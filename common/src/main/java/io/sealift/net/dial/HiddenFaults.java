@@ -23,8 +23,7 @@ public final class HiddenFaults {
   private HiddenFaults() {}
 
   /**
-   * Checks the way that has worked last, or else the first. It may take 15 seconds. A proxy hides
-   * the path behind it, and nothing lies between two programs of one machine.
+   * Probes the route that worked last, or else the first route. This may take 15 seconds. Empty for a proxy, which hides the path behind it, and for a loopback address.
    */
   public static Optional<PathFault> of(
       Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
@@ -43,14 +42,15 @@ public final class HiddenFaults {
         .filter(PathFault::isHidden);
   }
 
-  /** Replaces a failure with one that names the fault of the path, if there is one. */
+  /** Checks whether a fault of the network path has caused a failure.
+ * @throws IOException that names the fault, if there is one; an {@code SSLException} if the failure was one */
   public static void requireNone(
       Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)
       throws IOException {
     Optional<PathFault> fault = of(server, kind, tls);
     if (fault.isPresent()) {
       String message = "cannot reach %s: %s".formatted(server.endpoint(), fault.get());
-      // Callers give up sooner after a failure of TLS.
+      // Keep the exception's type, because callers give up sooner after a TLS failure.
       throw failure instanceof SSLException
           ? new SSLException(message, failure)
           : new IOException(message, failure);

@@ -46,7 +46,7 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
     }
   }
 
-  /** Reads single bytes, because those after the head are the target's. */
+  /** Reads the proxy's response byte by byte, because the bytes after its headers belong to the tunnel. */
   private static int readStatus(InputStream answer) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\n\n", head.length() - 2) < 0

@@ -50,10 +50,10 @@ public record PathCheck(
     Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** A handshake may name the server, but not by its address. */
+  /** Matches host names. TLS allows a name in SNI, but no IP address. */
   private static final Pattern NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
 
-  /** No real server listens here. */
+  /** A port that no real server uses. A machine that accepts it accepts every port. */
   private static final int UNUSED_PORT = 4;
 
   /** A connection ends after this many timeouts, even if bytes still trickle in. */
@@ -66,7 +66,7 @@ public record PathCheck(
     this(server, kind, tls, TIMEOUT);
   }
 
-  /** Empty if an address of the server works. Otherwise, the fault of the most promising one. */
+  /** Probes each address of the server. Empty if one works, or else the fault of the address that got furthest. */
   public Optional<PathFault> fault() {
     try {
       return fault(List.of(InetAddress.getAllByName(server.host())));
@@ -143,7 +143,7 @@ public record PathCheck(
     if (e instanceof UnknownHostException) {
       return new PathFault(Cause.UNKNOWN_NAME, "the name is unknown here");
     }
-    // Java has the same exception for a missing route.
+    // Java also throws ConnectException for a missing route, so the message decides.
     return e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused")
         ? new PathFault(Cause.REFUSED, "connection refused")
         : new PathFault(
@@ -185,7 +185,7 @@ public record PathCheck(
             MAX_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(() -> close(socket));
     if (!isLarge) {
-      // Linux raises this to a window of about 1 KB, and a sender fills half of it with a packet.
+      // Forces small packets: Linux raises this value to a window of about 1 KB, and a sender fills half of it with one packet.
       socket.setReceiveBufferSize(1);
     }
     socket.setTcpNoDelay(true);
@@ -198,12 +198,12 @@ public record PathCheck(
     try {
       socket.close();
     } catch (IOException ignored) {
-      // The check has its result.
+      // A failed close does not change the result of the check.
     }
   }
 
   private Socket secure(Socket socket, SSLSocketFactory trust) throws IOException {
-    // A resumed session begins with a large packet. Java finds none for a new name.
+    // A unique peer name prevents TLS session resumption, which would begin with a large packet.
     SSLSocket secured =
         (SSLSocket) trust.createSocket(socket, "check" + System.nanoTime(), server.port(), true);
     if (NAME.matcher(server.host()).matches()) {
@@ -215,7 +215,7 @@ public record PathCheck(
     return secured;
   }
 
-  /** Learns who has signed a refused certificate, and refuses it too. */
+  /** A trust manager that records the issuer of the server's certificate, and then rejects the certificate. */
   private static final class Issuer implements X509TrustManager {
     private String name = "an unknown authority";
 

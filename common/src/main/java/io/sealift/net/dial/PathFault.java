@@ -7,7 +7,7 @@ package io.sealift.net.dial;
  */
 public record PathFault(Cause cause, String finding) {
 
-  /** The later a cause stands here, the further the connection has come. */
+  /** The causes, ordered by how far the connection got before it failed. */
   public enum Cause {
     UNKNOWN_NAME("add it to DNS or /etc/hosts"),
     NO_ANSWER("check the link, and open this port for this machine"),

@@ -28,21 +28,21 @@ public enum PortKind {
   private static final int MAX_ANSWER_BYTES = 16 << 10;
   private static final int MAX_SHOWN = 40;
 
-  /** A web page, or another port's answer. Their server may leave the connection open. */
+  /** Recognizes a web page or the response of another Sealift port. Reading stops there, because such a server may leave the connection open. */
   private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
 
   private static final short METADATA = 3;
   private static final short METADATA_VERSION = 12;
   private static final int CORRELATION = 0x5ea11f7;
 
-  /** Each takes 18 bytes of the request, and 26 of the answer. */
+  /** The number of unknown topic ids in a large Kafka probe. Each takes 18 bytes of the request, and 26 of the response. */
   private static final int UNKNOWN_TOPICS = 110;
 
   public String answer() {
     return PADDING + "\nSealift " + name() + "\n";
   }
 
-  /** Asks once. Returns what shows that another program has answered. */
+  /** Sends one probe. Empty if the expected server responds, or else the evidence that another program did. */
   Optional<String> ask(Socket socket, Endpoint server, boolean isLarge) throws IOException {
     return this == KAFKA ? askKafka(socket, isLarge) : askHttp(socket, server, isLarge);
   }
@@ -96,7 +96,7 @@ public enum PortKind {
     return Optional.empty();
   }
 
-  /** The start of a stranger's text. */
+  /** Quotes the start of an untrusted text, for a message. */
   static String shown(String text) {
     String line = text.lines().findFirst().orElse("");
     return Quotation.value(line.substring(0, Math.min(line.length(), MAX_SHOWN)));

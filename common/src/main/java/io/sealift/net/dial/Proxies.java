@@ -33,7 +33,9 @@ public final class Proxies {
     this.environment = Map.copyOf(environment);
   }
 
-  /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. */
+  /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. 
+ * @throws IOException if the proxy variable is malformed
+ */
   public String route(URI target) throws IOException {
     return proxyFor(target).map(proxy -> " through the proxy " + proxy).orElse("");
   }
@@ -57,7 +59,7 @@ public final class Proxies {
         return Optional.of(HttpProxy.of(proxy));
       }
     } catch (URISyntaxException | IllegalArgumentException e) {
-      // Its message contains the password.
+      // Drop the exception, because its message contains the proxy's password.
     }
     throw new IOException(
         "%s: must be http://HOST:PORT or http://USER:PASSWORD@HOST:PORT; correct it, or add %s to NO_PROXY"
@@ -88,7 +90,7 @@ public final class Proxies {
                         : ("." + host).endsWith("." + entry)));
   }
 
-  /** The network is an IP address, or a range as {@code 10.0.0.0/8}. No name is looked up. */
+  /** Whether the host's address is in the network, which is an IP address or a CIDR range such as {@code 10.0.0.0/8}. No name is looked up. */
   private static boolean isInNetwork(String host, String network) {
     String[] parts = network.split("/", 2);
     if (!parts[0].matches(IP_ADDRESS) || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
 
-/** What the URLs of web servers and of proxies have in common. */
+/** Extracts ports, hosts and credentials from the URLs of web servers and proxies. */
 public final class Urls {
   private Urls() {}
 
@@ -17,7 +17,8 @@ public final class Urls {
     return url.getPort() < 0 ? standardPort(url) : url.getPort();
   }
 
-  /** The server of a URL. */
+  /** Returns the host and port of a URL.
+ * @throws UnknownHostException if the URL has no valid host and port */
   public static Endpoint server(URI url) throws UnknownHostException {
     try {
       return new Endpoint(Objects.toString(url.getHost(), ""), port(url));

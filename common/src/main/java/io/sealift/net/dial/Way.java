@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One way to a server: directly, or through a proxy.
+ * One route to a server: directly, or through a proxy.
  *
- * @param address the one to connect to, which is the proxy's if there is one. Without it, all
+ * @param address the IP address to connect to, which is the proxy's if there is one. Without it, all
  *     addresses of the name are tried
  */
 public record Way(Endpoint endpoint, Optional<HttpProxy> proxy, Optional<InetAddress> address) {
@@ -31,7 +31,7 @@ public record Way(Endpoint endpoint, Optional<HttpProxy> proxy, Optional<InetAdd
     return of(endpoint, proxy);
   }
 
-  /** Gives the other IP version the second place, because often a whole version is broken. */
+  /** Returns one route for each address. An address of the other IP version comes second, because IPv4 or IPv6 is often broken as a whole. */
   List<Way> at(InetAddress... addresses) {
     List<InetAddress> order = new ArrayList<>(List.of(addresses));
     order.stream()

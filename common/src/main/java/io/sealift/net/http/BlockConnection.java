@@ -39,7 +39,7 @@ public final class BlockConnection implements AutoCloseable {
   private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
   private static final int MAX_LINE_CHARS = 10;
 
-  /** The JDK copies all bytes that a write is offered, also if the socket takes only a few. */
+  /** Limits one write, because the JDK copies the whole buffer even if the socket takes little. */
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
   /** How often arriving bytes extend the wait of one write: 15 minutes, at one message in 5 s. */
@@ -85,6 +85,9 @@ public final class BlockConnection implements AutoCloseable {
     return open(Dialer.of(endpoint), timeouts, stop);
   }
 
+/** Connects to a block port.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code
+ */
   public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     try {
@@ -162,7 +165,7 @@ public final class BlockConnection implements AutoCloseable {
           since = System.nanoTime();
           continue;
         }
-        // A peer that keeps a low rate reads nothing for minutes, but it still sends messages.
+        // Incoming bytes extend the timeout: a rate-limited peer may read nothing for minutes, but still sends keep-alives.
         int now = channel.socket().getInputStream().available();
         if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
           unread = now;
@@ -192,7 +195,7 @@ public final class BlockConnection implements AutoCloseable {
     return head.get();
   }
 
-  /** Fills the buffer from the response's body. Fails if the body ends first. */
+  /** Fills the buffer from the response's body. @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends early or stalls */
   public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
     int limit = target.limit();
     try {
@@ -269,7 +272,7 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Whether more bytes were taken from the socket than were read. Forbids a reuse. */
+  /** Whether received bytes are still buffered. The connection must then not be reused. */
   public boolean hasUnreadBytes() {
     return arrived.hasRemaining();
   }

@@ -32,7 +32,7 @@ public record ByteRange(long first, long end) {
     return last < first ? Optional.empty() : Optional.of(new ByteRange(first, last + 1));
   }
 
-  /** Joins the neighbours among ascending ranges. */
+  /** Merges adjacent ranges of an ascending list. */
   public static List<ByteRange> joined(List<ByteRange> ranges) {
     List<ByteRange> joined = new ArrayList<>();
     for (ByteRange range : ranges) {

@@ -80,8 +80,7 @@ final class Absence {
   }
 
   /**
-   * Asks for the ends when that is due. Returns true once for each answer, when the reader has
-   * reached it. A client alone cannot tell an idle topic from a broker that does not answer.
+   * Queries the end offsets periodically. Returns true once for each query, when the reader has reached these offsets. Polling alone cannot tell an idle topic from a broker that does not respond.
    */
   boolean reachedEnd(
       Supplier<Map<TopicPartition, Long>> ends, Predicate<Map<TopicPartition, Long>> hasReached) {

@@ -10,7 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 public abstract class AgeAwareHandler implements RecordHandler {
   private final RecordAge age;
 
-  /** The clock is this machine's, to compare with the times of old records. */
+  /** Takes this machine's wall clock, which is compared with the timestamps of old records. */
   protected AgeAwareHandler(InstantSource clock) {
     this.age = new RecordAge(clock);
   }

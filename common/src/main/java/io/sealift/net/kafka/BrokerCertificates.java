@@ -29,13 +29,13 @@ public final class BrokerCertificates implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificates.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** A quarter of the shortest lifetime, so that a renewal is seen before it is overdue. */
+  /** The time between checks: a quarter of the shortest certificate lifetime, so that a renewal is seen before it is overdue. */
   private static final Duration INTERVAL = Duration.ofSeconds(15);
 
   private final KafkaSettings settings;
   private final MeterRegistry meters;
   private final InstantSource clock;
-  // If a server does not answer, its last value stays.
+  // The last certificate of each broker. It is kept while the broker does not respond.
   private final Map<String, X509Certificate> shown = new ConcurrentHashMap<>();
   private final Schedule repeating = new Schedule("broker-certificates");
 
@@ -90,7 +90,7 @@ public final class BrokerCertificates implements AutoCloseable {
     return ShownCertificate.of(address, own(settings), TIMEOUT);
   }
 
-  // Without it, brokers that require a client certificate would log a failure for each check.
+  // Loads this client's certificate. Without it, brokers that require a client certificate would log a failure for each check.
   private static Optional<TlsCertificate> own(KafkaSettings settings) throws IOException {
     Optional<Path> file = settings.clientCertificate();
     return file.isEmpty()

@@ -39,7 +39,7 @@ public final class BrokerDisks implements AutoCloseable {
   }
 
   /**
-   * Starts to ask.
+   * Starts to poll the brokers.
    *
    * @param reserveBytes a disk with less free space counts as full
    */
@@ -69,7 +69,7 @@ public final class BrokerDisks implements AutoCloseable {
               .min()
               .ifPresent(free -> now.put(answer.getKey(), free));
         } catch (KafkaException e) {
-          // The disks of the other brokers may be full.
+          // Continue with the other brokers, because their disks may be full.
           logUnknown(e);
         }
       }

@@ -5,8 +5,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.WakeupException;
 
 /**
- * Ends the waits of a Kafka consumer when the {@link WallClock} goes back. Each consumer needs a
- * separate object.
+ * Wakes a Kafka consumer when the {@link WallClock} sees the clock step back, because its poll would last as long as the step. Each consumer needs a separate guard.
  */
 public final class ClientClock implements AutoCloseable {
   private final WallClock wall;
@@ -14,7 +13,7 @@ public final class ClientClock implements AutoCloseable {
   private final int stepsBefore;
 
   /**
-   * Creates the clock of a consumer that was just created.
+   * Creates the guard of a consumer that was just created.
    *
    * @param wakeup ends the consumer's current or next call with a {@link WakeupException}
    */

@@ -75,7 +75,8 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** The same for the producers of accounts. Takes no access away: {@link #revoke} does that. */
+  /** Creates missing topics, quotas and rules for the producers of accounts. Takes no access away: {@link #revoke} does that.
+ * @throws IOException if Kafka refuses or does not answer */
   public void provision(Producers producers, short replicationFactor)
       throws IOException, InterruptedException {
     if (producers.accounts().isEmpty()) {
@@ -130,8 +131,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
 
   /**
    * Deletes all rules and limits of these users, also for open connections. Returns the rules in
-   * words.
-   */
+   * words. 
+ * @throws IOException if Kafka refuses or does not answer
+ */
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
     List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
     if (rules.isEmpty()) {
@@ -145,7 +147,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Returns the users that have the access of a region's agents. */
+  /** Returns the users that have the access of a region's agents. 
+ * @throws IOException if Kafka refuses, does not answer, or has no authorizer
+ */
   public List<String> agents() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
       return present(admin).stream()
@@ -174,7 +178,9 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Deletes the topics and share groups of removed regions. Returns the topics' names. */
+  /** Deletes the topics and share groups of removed regions. Returns the topics' names. 
+ * @throws IOException if Kafka refuses or does not answer
+ */
   public List<String> deleteTopics(Collection<RegionId> gone)
       throws IOException, InterruptedException {
     Set<String> topics = new TreeSet<>(topics(gone));
@@ -272,7 +278,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     return new Outcome(topics, made, words(others), warnings);
   }
 
-  /** Returns the rules that were missing. */
+  /** Creates the missing rules, and returns them. */
   private static List<AclBinding> createRules(
       Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
       throws InterruptedException, IOException {
@@ -297,7 +303,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     boolean isTrue() throws InterruptedException, IOException;
   }
 
-  // The controller confirms a change before all brokers know it, and the brokers decide.
+  // Waits until the brokers know a change. The controller confirms it earlier, but the brokers enforce it.
   private static void awaitBrokers(String change, Condition known)
       throws InterruptedException, IOException {
     Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);

@@ -39,7 +39,7 @@ public final class KafkaPath {
         .startsWith("SASL");
   }
 
-  /** Says so if the path has a fault that Kafka's clients would blame on the broker. */
+  /** Returns an error message if the network path has a fault that Kafka's clients would blame on the broker. */
   public static Optional<String> hidden(KafkaSettings kafka) {
     try {
       return fault(kafka)

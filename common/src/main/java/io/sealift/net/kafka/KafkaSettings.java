@@ -226,9 +226,10 @@ public final class KafkaSettings {
 
   /** The PEM file with the clients' certificate and key, if they have one. */
   public Optional<Path> clientCertificate() {
-    return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG))
-        .filter(file -> "PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG)))
-        .map(Path::of);
+    if (!"PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG))) {
+return Optional.empty();
+}
+return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).map(Path::of);
   }
 
   public boolean hasTls() {
@@ -241,18 +242,18 @@ public final class KafkaSettings {
   }
 
   /**
-   * Settings for a reader at a site, which pays for each fetch. New records still arrive at once.
+   * Returns settings with long polling, which saves traffic on a site's metered link. New records still arrive at once.
    */
   public KafkaSettings withLongFetches() {
     Map<String, String> properties = new HashMap<>(extra);
     long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Until the next announcement.
     properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
     properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
-    properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // An error also renews it.
+    properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // Errors refresh it too.
     // Closes the connection that only found the brokers, because keeping it alive costs traffic.
     String idleMillis = Long.toString(waitMillis + 40_000);
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
-    // It means nothing without a group, but the client warns of a longer one.
+    // The poll interval has no effect without a group, but the client warns if it exceeds the idle time.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
     return new KafkaSettings(bootstrapServers, properties);
   }

@@ -76,7 +76,7 @@ public record KafkaWait(KafkaSettings kafka, Consumer<String> reasons) {
   }
 
   private void send(Request request) throws IOException, InterruptedException {
-    // For an unknown name, a client throws the same exception as for a wrong setting.
+    // Connect directly first, because Kafka's client throws the same exception for an unknown host as for a wrong setting.
     String unused = KafkaRoute.ownAddress(kafka.bootstrapServers());
     Admin admin = Admin.create(kafka.admin(TIMEOUT));
     try {

@@ -28,7 +28,7 @@ public final class Principals {
 
   private static final String BROKERS = "broker-";
 
-  /** Lets monitoring check all agents by one name. No machine can have it. */
+  /** A host name in every agent's certificate, so that monitoring can verify all agents by one name. It never resolves. */
   private static final String ANY_AGENT_HOST = "agent.sealift.invalid";
 
   private Principals() {}
@@ -37,7 +37,7 @@ public final class Principals {
     return AGENTS + region;
   }
 
-  /** The agents of one generation of a region. So certificates of a removed region open nothing. */
+  /** The principal of a region's agents. It includes the region's generation, so the certificates of a removed region stay useless if its name is used again. */
   public static String agent(RegionId region, int generation) {
     return agent(region) + (generation == 1 ? "" : "." + generation);
   }

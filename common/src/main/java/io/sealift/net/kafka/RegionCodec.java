@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionCodec<M extends RegionMessage> {
   /**
-   * Every broker accepts records of this size. Agents' messages are much smaller. Parsing JSON
-   * needs 30 times its size in memory.
+   * The largest record that is parsed, because parsing JSON needs 30 times its size in memory. Every broker accepts this size, and agents' messages are much smaller.
    */
   private static final int MAX_BYTES = 1 << 20;
 

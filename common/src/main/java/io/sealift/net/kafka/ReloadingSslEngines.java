@@ -26,7 +26,7 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingSslEngines.class);
 
   static {
-    // For an outside Kafka, whose settings name no authorities.
+    // Sets the default trust store, which is used for an external Kafka if the settings name no certificate authorities.
     LibraryTrust.install();
   }
 

@@ -19,7 +19,7 @@ public final class ShareGroupLimits {
   private static final String GROUP_SIZE = "group.share.max.size";
   private static final String SESSIONS = "group.share.max.share.sessions";
 
-  /** The most that Kafka allows. */
+  /** The largest share group that Kafka allows. */
   private static final int MEMBERS = 1000;
 
   private ShareGroupLimits() {}

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits what one site can cost the others. Each spender has a balance that refills with time. A
- * cost may overdraw it, so that no honest message is too large. Confined to one thread.
+ * A token bucket for each site, which limits the load that one site can put on the others. A single cost may overdraw the bucket, so that no honest message is too large. Confined to one thread.
  */
 public final class SiteBudget {
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteBudget.class);
@@ -33,35 +32,35 @@ public final class SiteBudget {
     this.perSecond = perSecond;
   }
 
-  /** For {@link #admits}. A region with 1,000 busy agents writes half as many records. */
+  /** The budget for a region's Kafka records, which {@link #admits} spends. A region with 1,000 busy agents writes half as many records. */
   public static SiteBudget ofRecords() {
     return new SiteBudget("records", 10_000, 2_000);
   }
 
-  /** For bad records, which each cost a dead letter and a line in the log. */
+  /** The budget for bad records, which each cost a dead letter and a line in the log. */
   public static SiteBudget ofFaults() {
     return new SiteBudget("bad records", 100, 1.0 / 60);
   }
 
   /**
-   * For bytes that no user asked for, and that every site may have to download: the addresses of
+   * The budget for bytes that no user asked for, and that every site may have to download: the addresses of
    * 1,000 agents at once, and then 41 MB a month.
    */
   public static SiteBudget ofChanges() {
     return new SiteBudget("changes", 1 << 20, 16);
   }
 
-  /** For the head office's backups to one site: 16 MiB at once, and then 104 MB a month. */
+  /** The budget for the head office's backups to one site: 16 MiB at once, and then 104 MB a month. */
   public static SiteBudget ofBackups() {
     return new SiteBudget("backups", 16 << 20, 40);
   }
 
-  /** For the logs that administrators ask a site for: about 70 at once, and then 21 MB a month. */
+  /** The budget for the logs that administrators ask a site for: about 70 at once, and then 21 MB a month. */
   public static SiteBudget ofLogs() {
     return new SiteBudget("requests for logs", 4 << 20, 8);
   }
 
-  /** For the checks that a site runs and sends unasked: about 12 at once, and then 2 MB a month. */
+  /** The budget for the checks that a site runs and sends unasked: about 12 at once, and then 2 MB a month. */
   public static SiteBudget ofChecks() {
     return new SiteBudget("changed checks", 384 << 10, 0.75);
   }

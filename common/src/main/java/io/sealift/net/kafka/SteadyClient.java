@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A Kafka client that is replaced when the {@link WallClock} goes back. Unfinished work of the old
+ * A Kafka client that is replaced when the {@link WallClock} sees the clock step back. Unfinished work of the old
  * client fails at once. Safe for use by many threads.
  */
 public final class SteadyClient<C> {
@@ -39,7 +39,7 @@ public final class SteadyClient<C> {
     return producer;
   }
 
-  /** The same, but it looks up the brokers' names only at its first use. */
+  /** Like {@link #producer}, but creates the client, and so resolves the brokers' names, only at its first use. */
   public static <V extends @Nullable Object> SteadyClient<KafkaProducer<String, V>> lazyProducer(
       Map<String, Object> properties) {
     return new SteadyClient<>(

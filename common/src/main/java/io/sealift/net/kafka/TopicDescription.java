@@ -22,7 +22,7 @@ record TopicDescription(String name, Map<String, String> config) {
   private static final Duration DECADES = Duration.ofDays(36_500);
   private static final String SMALL_SEGMENT = String.valueOf(16 << 20);
 
-  /** Far more than a week's commands, or a month's events. */
+  /** The size limit of topics that clients can fill. It is far more than a week's commands, or a month's events. */
   private static final long MOST_BYTES = 4L << 30;
 
   // With more partitions, these topics would lose the order of their records.
@@ -136,7 +136,7 @@ record TopicDescription(String name, Map<String, String> config) {
   }
 
   // With a replica on another broker, a record survives the loss of a page cache. A single broker
-  // must write the journal to the disk at once, and what leaves the journal for the archive.
+  // must write the journal to the disk at once, and the archive too.
   private TopicDescription durable(short replicationFactor) {
     if (replicationFactor >= 3) {
       return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)

@@ -33,12 +33,12 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Just under the five minutes after which the client closes an idle connection. */
+  /** The number of intervals between checks while the agent rests: just under the five minutes after which the client closes an idle connection. */
   private static final int RESTING_INTERVALS = 140;
 
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
-  /** Five minutes. This monitor's small requests may pass where those of other clients stall. */
+  /** The number of intervals (five minutes) between path checks while Kafka responds. They are still needed, because this monitor's small requests may pass where larger ones stall. */
   private static final int GOOD_PATH_INTERVALS = 20;
 
   private final KafkaHealth health;

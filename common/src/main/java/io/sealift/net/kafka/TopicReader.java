@@ -234,8 +234,7 @@ public final class TopicReader implements AutoCloseable {
   private void read(KafkaConsumer<String, byte[]> consumer) {
     List<String> names = topics.get();
     assign(consumer, names);
-    // Ask before the first fetch: a broker answers in order, and a fetch without new records takes
-    // seconds.
+    // Get the end offsets before the first fetch: a broker responds in order, and a fetch without new records takes seconds.
     Map<TopicPartition, Long> ends =
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
     handler.readingFrom(ends);
@@ -333,7 +332,7 @@ public final class TopicReader implements AutoCloseable {
       return true;
     } catch (RuntimeException e) {
       if (DataFormat.refusalIn(e).isPresent()) {
-        // That is no defect. The reader's owner reports it in one line.
+        // An unsupported data format is no defect. The reader's owner reports it in one line.
         failure = e;
         handler.failed(e);
         return false;

@@ -39,7 +39,7 @@ public final class Topics {
   public static final String ARCHIVE = "sealift.archive";
 
   /**
-   * The refusals of records without a valid signature. Nobody knows their account, so all producers
+   * The refusals of records without a valid signature. Their account is unknown, so all producers
    * read them.
    */
   public static final String UNAUTHENTICATED = "sealift.unauthenticated";

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class WriteQuotas {
   private static final String BYTES_PER_SECOND = "producer_byte_rate";
 
-  /** About 1,000 copy requests per second. */
+  /** The shared producer's quota in bytes per second: about 1,000 copy requests. */
   private static final double PRODUCER = 1 << 20;
 
   /**
-   * For an account's producer, and for all agents of a region together: an agent at rest writes
+   * The quota in bytes per second for an account's producer, and for all agents of a region together: an agent at rest writes
    * about 0.5 KiB/s.
    */
   private static final double LIMITED = 128 << 10;

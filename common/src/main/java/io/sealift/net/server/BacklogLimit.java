@@ -10,9 +10,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Cuts an anonymous connection that asks faster than it reads, because Vert.x keeps all requests
- * and responses in memory. One instance sees the bytes, since TLS also has requests. Another one
- * sees the messages of HTTP. Confined to its connection's event loop.
+ * Closes an anonymous connection that sends requests faster than it reads the responses, because Vert.x keeps both in memory. A connection has two instances: one sees the raw bytes, because TLS messages can also demand responses, and one sees HTTP messages. Confined to its connection's event loop.
  */
 final class BacklogLimit extends ChannelDuplexHandler {
   private static final int MAX_WAITING_REQUESTS = 64;
@@ -47,7 +45,7 @@ final class BacklogLimit extends ChannelDuplexHandler {
     if (isBehind && place.isAnonymous()) {
       place.cut();
     }
-    // The event loop closes it later, and would parse up to 1 MiB of requests until then.
+    // Drop all input once the connection is cut. The event loop closes it later, and would parse up to 1 MiB of requests until then.
     return place.isCut();
   }
 }

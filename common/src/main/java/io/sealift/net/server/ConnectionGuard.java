@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * request. Safe for use by many threads.
  *
  * <p>A connection is anonymous until one of its requests has valid credentials. From then on, its
- * address is known. Each port has few places for anonymous connections, and known addresses have
+ * address is known. Each port has few slots for anonymous connections, and known addresses have
  * further ones. So a flood needs little memory, and does not keep known addresses out.
  *
  * <p>If there are too many connections, the client with the most loses one: its oldest that waits
@@ -47,21 +47,21 @@ import org.jspecify.annotations.Nullable;
  * head and each body has its own deadline.
  */
 public final class ConnectionGuard {
-  /** For each port. Each of them can occupy about 256 KiB with a request or a response. */
+  /** The most anonymous connections on one port. Each can occupy about 256 KiB with a request or a response. */
   static final int MAX_ANONYMOUS = 200;
 
-  /** The further places of a known address. An agent opens up to 32 connections at once. */
+  /** The extra connections that a known address may have. An agent opens up to 32 connections at once. */
   static final int KNOWN_PLACES = 64;
 
-  /** Above this, a flood is refused at once. Otherwise honest clients would wait behind it. */
+  /** While this many evicted connections are still closing, a flooding client is refused at once. Otherwise honest clients would wait behind it. */
   static final int MAX_CLOSING = 16;
 
-  /** New connections in a second, for each port: of one known address, and of all others. */
+  /** New connections per second that a port accepts from one known address. */
   static final int KNOWN_STARTS = 200;
 
   static final int STRANGER_STARTS = 100;
 
-  /** One stranger's part of these. It suffices for an agent that connects for the first time. */
+  /** New connections per second that a port accepts from one unknown address. That is enough for an agent's first contact. */
   private static final int ONE_STRANGERS_STARTS = 64;
 
   private static final int MAX_KNOWN = 10_000;
@@ -69,7 +69,7 @@ public final class ConnectionGuard {
   // A client with one IPv6 address usually controls all addresses that start with these bytes.
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  /** How many idle times a server may take for an answer. A hung request ends after them. */
+  /** How many idle timeouts may pass while the server works on a request. A hung request ends after them. */
   private static final int WORK_IDLE_TIMES = 4;
 
   private static final Duration LINGER = Duration.ofSeconds(1);
@@ -86,7 +86,7 @@ public final class ConnectionGuard {
   private final Limits limits;
   private final LoadingCache<Channel, HandshakeBudget> budgets;
 
-  // Oldest first.
+  // The open connections, oldest first.
   private final Set<Place> places = new LinkedHashSet<>();
   private final Set<Place> closing = new HashSet<>();
   private final Cache<String, Boolean> known =
@@ -103,7 +103,7 @@ public final class ConnectionGuard {
                 port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
   }
 
-  /** Returns the place of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
+  /** Returns the guard's state of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
   public static Place placeOf(HttpServerRequest request) {
     return placeOf(((ConnectionBase) request.connection()).channel());
   }
@@ -162,7 +162,7 @@ public final class ConnectionGuard {
 
   private synchronized boolean spendStart(Place place) {
     Channel channel = place.channel;
-    // A reverse proxy on this machine may open a connection for each request.
+    // Local clients have no limit, because a reverse proxy on this machine may open a connection for each request.
     return addressOf(channel.remoteAddress()).equals(addressOf(channel.localAddress()))
         || budgets
             .get(channel.parent())
@@ -173,7 +173,7 @@ public final class ConnectionGuard {
     return ((InetSocketAddress) socket).getAddress();
   }
 
-  /** Counts each client's connections, less the further places of a known address. */
+  /** Counts each client's connections, less the extra slots of a known address. */
   private Map<String, Integer> demands(Collection<Place> rivals) {
     Map<String, Integer> counts = new HashMap<>();
     rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
@@ -185,7 +185,7 @@ public final class ConnectionGuard {
   private boolean makeRoom(Place newcomer, Collection<Place> rivals) {
     Map<String, Integer> demands = demands(rivals);
     Comparator<Place> byDemand = Comparator.comparing(place -> demands.get(place.client));
-    // Of equal ones, this returns the first.
+    // On a tie, max() returns the first connection, which is the oldest.
     Place loser = Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
     if (loser == newcomer
         || (closing.size() >= MAX_CLOSING && byDemand.compare(newcomer, loser) == 0)) {
@@ -247,7 +247,7 @@ public final class ConnectionGuard {
       return !isAnonymous || requests++ == 0 || spendStart(this);
     }
 
-    /** A request had valid credentials. */
+    /** Marks the connection and its address as known, after a request with valid credentials. */
     public void authenticated() {
       isAnonymous = false;
       known.put(client, true);
@@ -265,8 +265,7 @@ public final class ConnectionGuard {
     }
 
     /**
-     * The server works on a whole request, so the silence is not the client's fault. A client that
-     * lost its connection now could not know whether its request was carried out.
+     * Extends the idle timeout while the server works on a complete request. A client that lost its connection now could not know whether its request was carried out.
      */
     public void working() {
       idleTimesLeft = WORK_IDLE_TIMES;
@@ -304,7 +303,7 @@ public final class ConnectionGuard {
     private synchronized void await(Duration limit) {
       stopDeadline();
       if (channel.isOpen()) {
-        // On a slow link, a client with credentials may still be reading its last response.
+        // Close an authenticated connection gracefully: on a slow link, its client may still be reading the last response.
         Runnable end = isAnonymous ? this::cut : channel::close;
         deadline = channel.eventLoop().schedule(end, limit.toMillis(), TimeUnit.MILLISECONDS);
       }

@@ -4,9 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Gives a limited number of places to clients, so that a few clients cannot keep the others out. A
- * client gets no more places when it has half as many as are still free. So one client gets at most
- * a third of them, and there is always room for another one. Safe for use by many threads.
+ * Shares a limited number of slots among clients, so that a few clients cannot starve the others. A client gets no more slots when it has half as many as are still free. So one client gets at most a third of them, and there is always room for another one. Safe for use by many threads.
  *
  * @param <C> identifies a client
  */
@@ -19,7 +17,7 @@ public final class FairPlaces<C> {
     this.most = most;
   }
 
-  /** Takes a place for the client. Returns false if the client gets no more places. */
+  /** Takes a slot for the client. Returns false if the client has reached its fair share. */
   public synchronized boolean take(C client) {
     if (2 * taken.getOrDefault(client, 0) >= most - size) {
       return false;
@@ -28,13 +26,13 @@ public final class FairPlaces<C> {
     return true;
   }
 
-  /** Takes a place in any case, even if none is free. */
+  /** Takes a slot, even if none is free. */
   public synchronized void add(C client) {
     taken.merge(client, 1, Integer::sum);
     size++;
   }
 
-  /** Returns the number of free places. It can be negative after {@link #add}. */
+  /** Returns the number of free slots. It can be negative after {@link #add}. */
   public synchronized int available() {
     return most - size;
   }

@@ -22,10 +22,10 @@ public final class OwnSockets {
   /** The time between two calls of {@link #keepAlive}. */
   static final Duration PERIOD = Duration.ofSeconds(10);
 
-  /** Some routers forget a connection after 30 seconds. Each one costs 11 MB a month. */
+  /** The idle time before a TCP keep-alive probe, because some routers forget a connection after 30 seconds. The probes cost 11 MB a month for each connection. */
   private static final int IDLE_SECONDS = 25;
 
-  /** For packets of 1,280 bytes, which pass every usual tunnel. It adds 0.7 % of headers. */
+  /** The TCP maximum segment size (MSS) for packets of 1,280 bytes, which pass every usual tunnel. It adds 0.7 % of headers. */
   private static final int SEGMENT_BYTES = 1_240;
 
   // Linux: <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
@@ -38,10 +38,10 @@ public final class OwnSockets {
   private static final int SO_ACCEPTCONN = 30;
   private static final int SO_PROTOCOL = 38;
 
-  /** A lost probe is repeated before the router forgets. */
+  /** The time between unanswered keep-alive probes. It is short, so that a retry arrives before the router forgets the connection. */
   private static final int REPEAT_SECONDS = 2;
 
-  /** Four minutes, so that the timeouts of each protocol still decide when a connection is dead. */
+  /** The number of unanswered probes before TCP gives up. They take four minutes, so each protocol's own timeout fires first. */
   private static final int REPEATS = 120;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(OwnSockets.class);
@@ -49,13 +49,13 @@ public final class OwnSockets {
 
   private OwnSockets() {}
 
-  /** Must not close the socket. It may have been closed meanwhile, and its number used again. */
+  /** Sets options on a socket. It must not close the socket, because the file descriptor may have been reused meanwhile. */
   @FunctionalInterface
   private interface Change {
     void of(Socket socket) throws IOException;
   }
 
-  /** Lets each connection to another machine send a tiny packet while it is idle. */
+  /** Turns on TCP keep-alive for each connection to another machine. */
   static void keepAlive() {
     change(
         socket -> {
@@ -65,7 +65,7 @@ public final class OwnSockets {
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, REPEAT_SECONDS);
             socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, REPEATS);
           }
-          // A library may turn it off while it prepares a new connection.
+          // A library may turn keep-alive off while it prepares a new connection.
           if (!socket.isKeepAlive() && isOutside(socket.remoteAddress())) {
             socket.setKeepAlive(true);
           }
@@ -73,8 +73,7 @@ public final class OwnSockets {
   }
 
   /**
-   * Makes both sides of each new connection to this port send small packets. A path that cannot
-   * carry large ones should say so by ICMP, but many firewalls drop that message.
+   * Clamps the TCP maximum segment size (MSS) of a listening port, so that both sides of each new connection send small packets. Path MTU discovery often fails, because many firewalls drop its ICMP messages.
    *
    * @return the port
    */

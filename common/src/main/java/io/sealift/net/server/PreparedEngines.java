@@ -11,8 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Java's TLS for a server of Vert.x, which itself gives no access to an engine before its
- * handshake.
+ * Creates TLS options that let a Vert.x server configure each {@code SSLEngine} before its handshake. Vert.x itself has no such hook.
  */
 public final class PreparedEngines {
   private PreparedEngines() {}

@@ -74,7 +74,7 @@ public final class WatchedTransport {
     };
   }
 
-  // It runs on the thread that accepts, so connections also count while the event loops are busy.
+  // Admits or closes each new connection. The handler runs on the acceptor thread, so connections are also counted while the event loops are busy.
   private static ChannelInboundHandlerAdapter acceptor(ConnectionGuard guard) {
     return new ChannelInboundHandlerAdapter() {
       @Override

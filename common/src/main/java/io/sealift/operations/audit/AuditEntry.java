@@ -53,8 +53,7 @@ public record AuditEntry(
     private static final int SHOWN_CHARACTERS = 8;
 
     /**
-     * Shortens a text that is longer than an id. It may be the secret, because users confuse the
-     * two.
+     * Returns a claimed access key id for the log. A longer text is cut, because a user may have sent the secret by mistake.
      */
     public static String claim(String accessKeyId) {
       return accessKeyId.length() <= KEY_ID_CHARACTERS
@@ -62,7 +61,7 @@ public record AuditEntry(
           : accessKeyId.substring(0, SHOWN_CHARACTERS) + "...";
     }
 
-    /** For an entry that names only its account. */
+    /** Returns a client of which only the account is known. */
     public static Who of(Optional<String> account) {
       return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
     }
@@ -96,7 +95,7 @@ public record AuditEntry(
       regions = List.copyOf(regions);
     }
 
-    /** For an action without an account or resources. */
+    /** Returns an action that has only a name. */
     static What of(String action) {
       return AuditEntryWhatBuilder.builder()
           .action(action)
@@ -123,7 +122,7 @@ public record AuditEntry(
   public enum Outcome {
     /** Done or started. */
     ACCEPTED,
-    /** The client has no right to it, or did not authenticate. */
+    /** The client has no right to the action, or did not authenticate. */
     DENIED,
     /** Not done for another reason. */
     FAILED

@@ -23,7 +23,7 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   /** The most records that one search reads. A record has about 450 bytes. */
   private static final int MOST_LOOKED_AT = 200_000;
 
-  /** Empty if there is no file. */
+  /** Returns a reader, or empty if the settings name no audit file. */
   public static Optional<AuditReader> of(AuditSettings settings) {
     return settings.file().map(file -> new AuditReader(file, settings.kept(), MOST_LOOKED_AT));
   }
@@ -121,10 +121,10 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
       if (text.isPresent() && !line.text().toLowerCase(Locale.ROOT).contains(text.get())) {
         return;
       }
-      parsed(line.text())
-          .filter(this::hasOutcome)
-          .filter(read -> ids.add(line.id()))
-          .ifPresent(found::add);
+      Optional<JsonNode> read = parsed(line.text());
+if (read.isPresent() && hasOutcome(read.get()) && ids.add(line.id())) {
+found.add(read.get());
+}
     }
 
     private boolean hasOutcome(JsonNode read) {
@@ -140,7 +140,8 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
    */
   private static Optional<JsonNode> parsed(String line) {
     try {
-      return Optional.of(StrictJson.mapper().readTree(line)).filter(JsonNode::isObject);
+      JsonNode node = StrictJson.mapper().readTree(line);
+return node.isObject() ? Optional.of(node) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -37,7 +37,7 @@ final class RecordBudget {
    */
   private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
-  /** Each access key has this many records in a minute, even if another key has spent the rest. */
+  /** Each access key has this many records in a minute, even if another key has used up the account's limit. */
   static final int RESERVED_FOR_KEY = 10;
 
   private static final int MOST_SUMMARIES = 1_000;
@@ -64,7 +64,7 @@ final class RecordBudget {
           new Who(
               who.account(),
               Optional.empty(),
-              who.account().flatMap(any -> who.accessKeyId()),
+              who.account().isPresent() ? who.accessKeyId() : Optional.empty(),
               address),
           entry.outcome() == Outcome.ACCEPTED ? entry.what().action() : REFUSED_REQUESTS,
           entry.outcome());

@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The backups of one machine, at one holder. A file's name has a running number and the time of its
+ * A directory with the stored backups of one machine. A file's name has a running number and the time of its
  * arrival, so neither the sender nor a wrong clock decides the order. Thread-safe. Several
  * processes may share the directory; at worst, they store a backup twice.
  */
@@ -49,12 +49,12 @@ public final class BackupDirectory {
 
   private final Path directory;
 
-  /** A file is checked again only after a change or a day, because it may be large. */
+  /** Caches the result of each file's signature check, because files may be large. A result expires when the file changes, or after a day. */
   private volatile Map<FileVersion, Optional<Stored>> checked = Map.of();
 
   private volatile Instant checkedSince = Instant.MIN;
 
-  /** Reads and creates nothing yet. */
+  /** Uses this directory, without reading or creating it yet. */
   public BackupDirectory(Path directory) {
     this.directory = directory;
   }
@@ -120,7 +120,9 @@ public final class BackupDirectory {
     }
   }
 
-  /** Stores a new file. It gets its name only after it was read back, so a failure leaves none. */
+  /** Stores a new file. It gets its name only after it was read back, so a failure leaves none. 
+ * @throws IOException also if the written file is not an intact backup
+ */
   public void write(SealedBackup.Content file, Instant now) throws IOException {
     Directories.createMissingPrivate(directory);
     Path unfinished = directory.resolve(UNFINISHED + UUID.randomUUID());
@@ -174,14 +176,14 @@ public final class BackupDirectory {
   /**
    * Deletes the backups that {@link BackupRetention} does not keep, and the remains of crashes.
    *
-   * @param certain a time that has certainly come
+   * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing early
    */
   public void prune(Instant certain) throws IOException {
     prune(certain, List.of());
   }
 
   private void prune(Instant certain, List<String> needed) throws IOException {
-    // A file can rot without a change of its time or size.
+    // Verify all files daily, because bit rot changes neither a file's time nor its size.
     if (checkedSince.plus(TRUSTED).isBefore(certain)) {
       checkedSince = certain;
       checked = Map.of();

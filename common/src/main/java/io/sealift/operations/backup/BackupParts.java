@@ -25,7 +25,7 @@ public record BackupParts(Map<String, BackupContents> parts) {
   private static final int LEVEL = 6;
 
   /**
-   * 16 MiB. Each site's image of a version repeats the same sketch, often far from the last one.
+   * A zstd window of 16 MiB, because the images of a version repeat the same sketch, often far apart in the journal.
    */
   private static final int WINDOW_LOG = 24;
 
@@ -44,13 +44,14 @@ public record BackupParts(Map<String, BackupContents> parts) {
     }
   }
 
-  /** Returns the stream for {@link #readFrom}. */
+  /** Decrypts and decompresses a backup of the head office, for {@link #readFrom}.
+ * @throws IOException if the backup has another recovery key or signer, or needs a newer release */
   public static InputStream open(SealedBackup backup, RecoveryKey key) throws IOException {
     return new BufferedInputStream(
         new ZstdInputStream(backup.open(key, key.publicHalf().headOffice())));
   }
 
-  /** Leaves the stream at the start of the journal. */
+  /** Reads the parts, and leaves the stream at the start of the journal. */
   public static BackupParts readFrom(InputStream input) throws IOException {
     return PeerJson.read(input.readNBytes(new DataInputStream(input).readInt()), BackupParts.class);
   }

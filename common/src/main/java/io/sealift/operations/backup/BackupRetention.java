@@ -18,10 +18,10 @@ import java.util.Set;
 public final class BackupRetention {
   private static final int NEWEST = 8;
 
-  /** A destroyed key stays in older backups for this many days. */
+  /** How many days daily backups are kept. A destroyed key stays in them for as long. */
   private static final int DAYS = 30;
 
-  /** The oldest series win, so invented ones displace none. */
+  /** How many key rings or clusters keep their last backup permanently. The oldest ones count, so a hostile sender cannot displace them by inventing new ones. */
   private static final int SERIES = 32;
 
   private BackupRetention() {}

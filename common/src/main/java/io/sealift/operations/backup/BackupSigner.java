@@ -27,7 +27,7 @@ public record BackupSigner(String secret) {
         HexFormat.of().formatHex(Hashes.hmacSha256(secret, "sealift/1/backup-signer", role)));
   }
 
-  /** In X.509 encoding, as base64. */
+  /** Returns the public key in X.509 encoding, as base64. */
   public String publicKey() {
     return texts().verifier().encoded().get(0);
   }
@@ -36,7 +36,7 @@ public record BackupSigner(String secret) {
     return texts().sign(purpose, text);
   }
 
-  /** False also for a malformed key or signature. */
+  /** Whether the signature is valid. Returns false for a malformed key or signature. */
   static boolean verifies(String publicKey, String purpose, String text, String signature) {
     try {
       return TextVerifier.of(List.of(publicKey)).verifies(purpose, text, signature);

@@ -28,18 +28,18 @@ public record PinnedRecoveryKey(Path directory) {
     return JsonFile.read(file(), PublicRecoveryKey.class);
   }
 
-  /** For a command on this machine. */
+  /** Pins this key without any check. Use it for commands that run on this machine; keys from the head office must pass {@link #follow}. */
   public void pin(PublicRecoveryKey key) throws IOException {
     JsonFile.write(file(), key);
   }
 
-  /** Whether the pinned key leads to the cluster's current one, or none is pinned yet. */
+  /** Whether the offered chain of keys contains the pinned key, or no key is pinned yet. */
   public boolean admits(RecoveryKeys offered) throws IOException {
     return read().map(offered.all()::contains).orElse(true);
   }
 
   /**
-   * Takes the cluster's current key if it {@link #admits} it.
+   * Pins the cluster's current key, if {@link #admits} accepts the offered chain.
    *
    * @return whether the current key is now the pinned one
    */

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * The half of a recovery key that the machines keep. It opens nothing.
+ * The public half of a recovery key, which the machines keep. It cannot decrypt a backup.
  *
  * @param encryption backups are encrypted to this X25519 key, in hexadecimal
  * @param administrator checks the signatures of the recovery key; Ed25519, X.509 encoding in base64

@@ -41,8 +41,8 @@ public final class RecoveryKey {
       return Optional.empty();
     }
     String digits = found.group().substring(PREFIX.length(), PREFIX.length() + 2 * LENGTH);
-    return Optional.of(new RecoveryKey(HexFormat.of().parseHex(digits)))
-        .filter(key -> key.text().equals(found.group()));
+    RecoveryKey key = new RecoveryKey(HexFormat.of().parseHex(digits));
+return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
   }
 
   public String text() {
@@ -50,8 +50,7 @@ public final class RecoveryKey {
   }
 
   /**
-   * Ends a join token with a key for that one join. It has no prefix, so nobody takes it for
-   * theirs.
+   * Returns this key as the suffix of a join token, for a key that serves only that join. The suffix lacks the usual prefix, so that users do not mistake it for their recovery key.
    */
   public String tokenSuffix() {
     return "." + text().substring(PREFIX.length());
@@ -70,8 +69,7 @@ public final class RecoveryKey {
   }
 
   /**
-   * The head office signs its backups with this key, which opens nothing. It is derived, so the
-   * recovery key alone recognises these backups, under any certificate authority.
+   * Returns the key that signs the head office's backups. It cannot decrypt them. It is derived from the recovery key, so a restore can verify these backups without any certificate.
    */
   public BackupSigner headOffice() {
     return BackupSigner.derived(secret, "head-office");

@@ -51,7 +51,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
     return next.text() + "\n" + replacedKey;
   }
 
-  /** The oldest first. */
+  /** Returns all keys of the chain, the oldest first. */
   public List<PublicRecoveryKey> all() {
     return Stream.concat(Stream.of(first), successors.stream().map(Successor::key)).toList();
   }
@@ -61,7 +61,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
     return all().get(successors.size());
   }
 
-  /** Whether this key is the current one, or has passed its role on to it. */
+  /** Whether the fingerprint belongs to the current key or to one of its predecessors. */
   public boolean includes(String fingerprint) {
     return all().stream().anyMatch(key -> key.fingerprint().equals(fingerprint));
   }

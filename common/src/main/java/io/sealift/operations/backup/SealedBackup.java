@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The signature covers the SHA-256 of all bytes before it. The header is also the context of the
- * {@link PublicKeyCipher}, so nobody can sign another's content as their own.
+ * {@link PublicKeyCipher}, so an attacker cannot re-sign another machine's content.
  *
  * <p>This layout is the same in all formats. So a holder checks and keeps the backups of newer
  * releases, and only {@link #open} refuses them.
@@ -122,7 +122,7 @@ public final class SealedBackup {
   }
 
   /**
-   * Reads a whole file once.
+   * Reads a whole backup file, and verifies its signature.
    *
    * @throws IOException also if it is cut off or altered
    */
@@ -130,9 +130,9 @@ public final class SealedBackup {
     return read(file.toString(), file);
   }
 
-  /** The same, with another name for messages. */
+  /** Like {@link #read(Path)}, but uses this name in error messages. */
   public static SealedBackup read(String name, Path file) throws IOException {
-    // A restore reads root's file again while it acts as the user of the services.
+    // A file that root has opened is reopened as root, because a restore reads it again after switching to the service user.
     Source source =
         ActingUser.isRoot()
             ? () -> ActingUser.asRoot(() -> OpenedFile.newInputStream(file))
@@ -140,12 +140,14 @@ public final class SealedBackup {
     return new SealedBackup(name, source, Files.size(file));
   }
 
-  /** The same for bytes, which the caller must not change afterwards. */
+  /** Verifies a backup in memory. The caller must not change the bytes afterwards.
+ * @throws IOException if the backup is cut off or altered */
   public static SealedBackup read(String name, byte[] bytes) throws IOException {
     return new SealedBackup(name, () -> new ByteArrayInputStream(bytes), bytes.length);
   }
 
-  /** The same for a file in base64. */
+  /** Decodes a backup from base64, and verifies it.
+ * @throws IOException if the text is not base64, or the backup is cut off or altered */
   public static SealedBackup decode(String name, String base64) throws IOException {
     try {
       return read(name, Base64.getDecoder().decode(base64));
@@ -188,12 +190,12 @@ public final class SealedBackup {
         .array();
   }
 
-  /** Names these bytes, in 32 hexadecimal digits. */
+  /** A hash that identifies this backup, in 32 hexadecimal digits. */
   public String id() {
     return id;
   }
 
-  /** In bytes. */
+  /** The size of the encrypted file, in bytes. */
   public long size() {
     return size;
   }
@@ -202,7 +204,7 @@ public final class SealedBackup {
     return header.label();
   }
 
-  /** The public key that has signed the file. Anybody can sign, so the reader must know it. */
+  /** The public key that has signed the file. Any key can sign a backup, so the caller must compare it with the expected key. */
   public String signer() {
     return header.signer();
   }
@@ -246,8 +248,7 @@ public final class SealedBackup {
     DataFormat.require("the backup " + name, format, json);
     InputStream file = new BufferedInputStream(source.open());
     try {
-      // The start fixes the content's key, so a file that was swapped since the check does not
-      // open.
+      // The file's first bytes determine the content's key. Comparing them detects a file that was swapped after its signature was checked.
       file.mark(start.length);
       require(Arrays.equals(file.readNBytes(start.length), start));
       file.reset();

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs checks at the same time, so that a dead link or disk costs one time limit. Confined to one
+ * Runs checks at the same time, so that all checks of a dead link or disk share one timeout. Confined to one
  * thread.
  */
 public final class Checklist {
@@ -85,7 +85,7 @@ public final class Checklist {
     return withoutConsequences(results);
   }
 
-  /** One fault is one failure, so that the user knows where to begin. */
+  /** Marks failures that follow from another failed check as not checked, so that the user sees the root cause. */
   public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
     List<String> failed =
         results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();

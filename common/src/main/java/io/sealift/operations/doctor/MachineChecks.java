@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /** Checks of a machine's disks, certificates and clock. They send nothing, and leave no file. */
 public final class MachineChecks {
-  /** Sealift works with more, but then the logs of two machines are hard to compare. */
+  /** The clock skew at which the check fails. Sealift works with more, but then the logs of two machines are hard to compare. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private static final String SET_CLOCK =
@@ -63,9 +63,7 @@ public final class MachineChecks {
         disk.shortage()
             .or(
                 () ->
-                    refusal
-                        .filter(WriteRefusal.FULL::equals)
-                        .map(full -> directory + " has no space, inodes or quota left"));
+                    refusal.equals(Optional.of(WriteRefusal.FULL)) ? Optional.of(directory + " has no space, inodes or quota left") : Optional.empty());
     return shortage.isPresent()
         ? CheckResult.failed(
             "disk", shortage.get(), "delete old images or other files, or enlarge the disk")

@@ -38,7 +38,7 @@ public final class NetworkChecks {
 
   private NetworkChecks() {}
 
-  /** Only for requests that carry no secret. */
+  /** Returns TLS sockets that accept any certificate. Use them only for requests that carry no secret. */
   public static SSLSocketFactory anyCertificate() {
     return CertificateTrust.context(any -> {}).getSocketFactory();
   }
@@ -68,7 +68,7 @@ public final class NetworkChecks {
     }
   }
 
-  /** Checks both ports of an agent, on the way that transfers take. */
+  /** Checks both ports of an agent, on the route that transfers take. */
   public static List<CheckResult> agent(AgentAddress agent, Proxies proxies) {
     SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
     String control = "the control port of " + agent.region();
@@ -96,7 +96,7 @@ public final class NetworkChecks {
     return results;
   }
 
-  /** Checks a port on one way, which may lead through a proxy. */
+  /** Checks a port on one route, which may lead through a proxy. */
   public static List<CheckResult> along(
       Way way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
     if (way.proxy().isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 public final class Redaction {
   public static final String HIDDEN = "[hidden]";
 
-  /** A shorter value would also hide ordinary words. */
+  /** The minimum length of a known secret. A shorter value would also hide ordinary words. */
   private static final int SHORTEST = 6;
 
   private static final int MAX_FILE_BYTES = 64 << 10;
@@ -33,7 +33,7 @@ public final class Redaction {
   private static final Pattern NAMES_A_FILE = Pattern.compile("(?i).*(file|directory)");
   private static final Pattern URL_PASSWORD = Pattern.compile(":(?!//)(\\S+)@");
 
-  /** The first group of each form stays. */
+  /** Patterns that match secrets. Each match is hidden, except for its first capture group. */
   private static final List<Pattern> FORMS =
       Stream.of(
               "(?s)()-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|\\z)",
@@ -46,14 +46,13 @@ public final class Redaction {
               "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
               // Our tokens and the recovery key, and those of Vault and AWS.
               "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
-              // Access keys' secrets, tickets and drawn passwords. Ids are shorter, and a digest is
-              // a small loss.
+              // Secrets of access keys, tickets and generated passwords. Ids are too short to match, and hiding a digest does little harm.
               "()(?<![\\w+/-])(?=[\\w+/-]{0,40}[A-Z])(?:[\\w+-][\\w+/-]{39,}+=*|/[\\w+/]{42}=)",
               "()[a-zA-Z0-9]{40,}")
           .map(Pattern::compile)
           .toList();
 
-  /** The longest first, because one may contain another. */
+  /** The known secrets, the longest first, because one may contain another. */
   private final Set<String> known =
       new ConcurrentSkipListSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
@@ -90,7 +89,7 @@ public final class Redaction {
                 });
       }
     } catch (IOException e) {
-      // Then only the forms find this secret.
+      // If the file cannot be read, only the patterns can find its secret.
     }
   }
 

@@ -8,13 +8,13 @@ package io.sealift.protocol.api;
  * @param path a parameter starts with a colon
  * @param repeatable whether a client may send the request again when it got no answer
  */
-@SuppressWarnings("UnusedTypeParameter") // It lets a client send only the right request.
+@SuppressWarnings("UnusedTypeParameter") // Q makes the compiler check the request's type.
 public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolean repeatable) {
   public static <Q, A> ApiRoute<Q, A> get(String path, Class<A> answer) {
     return new ApiRoute<>("GET", path, answer, true);
   }
 
-  /** A change that has no second effect, for example because of its request token. */
+  /** Declares an idempotent POST, which a client may retry, for example because it has a request token. */
   public static <Q, A> ApiRoute<Q, A> post(String path, Class<A> answer) {
     return new ApiRoute<>("POST", path, answer, true);
   }
@@ -23,12 +23,12 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
     return new ApiRoute<>("POST", path, answer, false);
   }
 
-  /** A deletion that succeeds again when its object is gone. */
+  /** Declares a DELETE that a client may retry, because it also succeeds if its object is gone. */
   static <Q, A> ApiRoute<Q, A> repeatableDelete(String path, Class<A> answer) {
     return new ApiRoute<>("DELETE", path, answer, true);
   }
 
-  /** A deletion is not repeated, because a second try may find nothing. */
+  /** Declares a DELETE that a client must not retry, because the retry may fail with "not found". */
   static <Q, A> ApiRoute<Q, A> delete(String path, Class<A> answer) {
     return new ApiRoute<>("DELETE", path, answer, false);
   }

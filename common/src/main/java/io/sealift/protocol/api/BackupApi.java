@@ -49,7 +49,7 @@ public final class BackupApi {
       Optional<String> file,
       List<String> keptAt,
       Optional<String> reason) {
-    /** No region has this name, because of the space. */
+    /** The head office's name in lists of machines. Its space keeps it distinct from all region ids. */
     public static final String HEAD_OFFICE = "head office";
 
     public MachineBackupJson pending() {
@@ -64,15 +64,15 @@ public final class BackupApi {
 
   /** How well a machine's last backup protects it. */
   public enum BackupState {
-    /** It is current, and on another machine. */
+    /** The backup is current, and on another machine. */
     SAFE,
     /** The last changes are being saved or sent. */
     PENDING,
-    /** It is current, but the cluster has no other machine. */
+    /** The backup is current, but the cluster has no other machine. */
     LOCAL,
-    /** It is current, but has not reached any of the other machines. */
+    /** The backup is current, but has not reached any of the other machines. */
     UNSENT,
-    /** It is missing or old, or lacks changes. */
+    /** The backup is missing or old, or lacks changes. */
     OUTDATED,
     /** The last attempt to make or to keep a backup has failed. */
     FAILED,
@@ -113,7 +113,7 @@ public final class BackupApi {
 
   /**
    * @param recoveryKeys the cluster's keys so far, and the new one
-   * @param signer the head office signs its backups with this key, which opens none
+   * @param signer the head office signs its backups with this key, which cannot decrypt them
    */
   public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
 

@@ -18,15 +18,15 @@ import java.util.stream.Stream;
  * How fast a region may receive from other regions. Rates are bytes per second, and 0 means off.
  *
  * @param maxBytesPerSecond outside the windows; absent for no limit
- * @param windows of overlapping ones, the lowest rate counts
- * @param zone the windows follow its clocks, as {@code Europe/Berlin}
+ * @param windows the hours with other rates; if windows overlap, the lowest rate counts
+ * @param zone the time zone of the windows, as {@code Europe/Berlin}
  */
 public record BandwidthCalendar(
     Optional<Long> maxBytesPerSecond, List<RateWindow> windows, String zone) {
   public static final BandwidthCalendar UNLIMITED =
       new BandwidthCalendar(Optional.empty(), List.of(), "UTC");
 
-  /** More than one week, because a change to daylight saving time can skip a window once. */
+  /** How far ahead to search for a change of the rate. It is more than one week, because a change to daylight saving time can skip a window once. */
   private static final Duration SEARCHED = Duration.ofDays(15);
 
   /** The rate for some hours of each week. */
@@ -36,7 +36,7 @@ public record BandwidthCalendar(
     windows = List.copyOf(windows);
   }
 
-  /** Empty for no limit. */
+  /** Returns the rate limit at this time in bytes per second, or empty for no limit. */
   public Optional<Long> rateAt(Instant time) {
     if (windows.isEmpty()) {
       return maxBytesPerSecond;
@@ -80,7 +80,7 @@ public record BandwidthCalendar(
         .findFirst();
   }
 
-  /** Returns one line if the region receives nothing now. */
+  /** Returns a message for users if the calendar allows no transfers now. */
   public Optional<String> whyOff(RegionId region, Instant now) {
     if (!isOffAt(now)) {
       return Optional.empty();

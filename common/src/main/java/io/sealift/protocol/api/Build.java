@@ -19,13 +19,13 @@ public record Build(
   public static final String DEFAULT_ARCHITECTURE = "x86_64";
   public static final String DEFAULT_PLATFORM = "Others Linux";
 
-  /** A short form must begin a word, so that {@code darwin23} is none. */
+  /** Matches names of Windows. A short form must begin a word, so that {@code darwin23} does not match. */
   private static final Pattern WINDOWS =
       Pattern.compile("(?i)windows|(?<![a-z])(win[ _-]?\\d|w(in)?(xp|2k|vista))");
 
   /** Whether a platform names Windows, in full or with a word of Proxmox such as {@code win11}. */
   public static boolean isWindows(String platform) {
-    // Publishers sign the lower case, which some other letters share with ASCII.
+    // Match the lower case, which is the form that publishers sign: some non-ASCII letters become ASCII in lower case.
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 
@@ -35,8 +35,7 @@ public record Build(
   }
 
   /**
-   * Whether an import of this build would repeat an existing one. What the import leaves out makes
-   * no difference, so a job cannot pass a withdrawal by forgetting an option.
+   * Whether an import of this build would repeat an existing one. Omitted boot facts match any value, so an import cannot bypass a withdrawal by leaving out an option.
    */
   public boolean matches(Build existing) {
     return existing.isSameAs(
@@ -47,7 +46,7 @@ public record Build(
             platform.or(existing::platform)));
   }
 
-  /** Returns the form in which the same builds are equal. */
+  /** Returns the canonical form for comparisons: with defaults filled in, and the platform in lower case. */
   public Build normal() {
     return new Build(
         digest,

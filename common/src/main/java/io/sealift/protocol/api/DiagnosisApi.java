@@ -49,7 +49,7 @@ public final class DiagnosisApi {
    */
   public record CheckJson(
       String check, Open<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
-    /** Only a result of this machine may be shown without quotation marks. */
+    /** Converts a check's result, and renders its texts with {@code shown}. Texts from other machines are untrusted, and must be quoted. */
     public static CheckJson of(CheckResult result, Function<Quotation, String> shown) {
       return new CheckJson(
           result.check(),

@@ -24,16 +24,10 @@ public record ErrorJson(
     String requestId) {
 
   public static ErrorJson of(Refusal refusal, String requestId) {
-    return new ErrorJson(
-        Open.of(refusal.code()),
-        refusal.reason().publishedName(),
-        refusal.details().stream()
-            .findFirst()
-            .filter(
-                id ->
-                    refusal.reason() == Reason.COPY_RUNNING
-                        || refusal.reason() == Reason.IMPORT_RUNNING),
-        Optional.of(refusal.field()).filter(field -> !field.isEmpty()),
+    boolean namesJob = refusal.reason() == Reason.COPY_RUNNING || refusal.reason() == Reason.IMPORT_RUNNING;
+return new ErrorJson(Open.of(refusal.code()), refusal.reason().publishedName(),
+namesJob ? refusal.details().stream().findFirst() : Optional.empty(),
+refusal.field().isEmpty() ? Optional.empty() : Optional.of(refusal.field()),
         Optional.of(refusal.text()),
         refusal.remedy(),
         refusal.message(),

@@ -6,7 +6,7 @@ import io.sealift.protocol.message.Quotation;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The reports of hosts that follow an image. A name lists them. */
+/** The reports of hosts that follow an image. They appear in {@link NameJson}. */
 @SuppressWarnings("MissingSummary") // The routes say what each record is for.
 public final class FollowApi {
   public static final ApiRoute<HostReport, Empty> REPORT_HOST =
@@ -15,14 +15,14 @@ public final class FollowApi {
       ApiRoute.post("/v1/names/hosts/remove", Empty.class);
 
   /**
-   * The result of a pass. The cluster cannot check it.
+   * The result of one run of {@code image follow} on a host. The cluster cannot check it.
    *
    * @param image as {@code web} or {@code ACCOUNT/web}
    * @param host 1 to 64 letters, digits, dots, hyphens and underscores
    * @param entry the template's name and its platform, as {@code web-incus}; like host
    * @param hasTimer whether the host reports at least once an hour
    * @param version that of the current template; absent if there is none
-   * @param error why the pass has failed; at most 1000 characters
+   * @param error why the run has failed; at most 1000 characters
    * @param program the release of Sealift on the host
    */
   public record HostReport(
@@ -34,7 +34,7 @@ public final class FollowApi {
       Optional<Integer> version,
       Optional<String> error,
       Optional<ProgramRelease> program) {
-    /** Returns the error for people at other machines. */
+    /** Returns the error as a quotation that names the host, because the text is untrusted. */
     public Optional<String> quotedError() {
       return error.map(text -> new Quotation(text).by("host " + host));
     }
@@ -69,15 +69,15 @@ public final class FollowApi {
   /** Whether a host is up to date, and why not. */
   public enum FollowerState {
     CURRENT,
-    /** It cannot get the latest version, because its region lacks it. */
+    /** The host cannot get the latest version, because its region lacks it. */
     WAITING,
-    /** Its region's latest version is another one. */
+    /** The host has another version than the latest one in its region. */
     BEHIND,
-    /** Its version is withdrawn. */
+    /** The host's version is withdrawn. */
     WITHDRAWN,
-    /** It has a timer, but has not reported for three hours. */
+    /** The host has a timer, but has not reported for three hours. */
     SILENT,
-    /** Its site is offline, so it may have taken another version since {@code reportedAt}. */
+    /** The host's site is offline, so the host may have taken another version since {@code reportedAt}. */
     UNKNOWN
   }
 

@@ -69,7 +69,7 @@ public record ImageJson(
     Optional<List<SignatureJson>> signatures)
     implements ImageJsonBuilder.With {
 
-  /** Empty if the image has failed. */
+  /** Returns the image's digest with its boot facts. Empty if the image has failed. */
   public Optional<Build> build() {
     return digest.map(known -> new Build(known, bootMode, architecture, platform));
   }

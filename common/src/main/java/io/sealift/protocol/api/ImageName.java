@@ -20,10 +20,11 @@ public record ImageName(
 
   /** Returns empty if the text cannot be a name. */
   public static Optional<ImageName> parse(String text) {
-    return Optional.of(FORM.matcher(text))
-        .filter(Matcher::matches)
-        .map(
-            parts ->
+    Matcher parts = FORM.matcher(text);
+if (!parts.matches()) {
+return Optional.empty();
+}
+return Optional.of(
                 new ImageName(
                     Optional.ofNullable(parts.group(1)),
                     parts.group(2),

@@ -18,7 +18,7 @@ public final class JobApi {
   public static final ApiRoute<CopyRequest, AcceptedJob> CREATE_JOB =
       ApiRoute.post("/v1/jobs", AcceptedJob.class);
 
-  /** For a request with {@code dryRun}, which gets another answer. */
+  /** The same endpoint as {@link #CREATE_JOB}, for a request with {@code dryRun}, which returns a plan. */
   public static final ApiRoute<CopyRequest, PlannedJob> PLAN_JOB =
       ApiRoute.post(CREATE_JOB.path(), PlannedJob.class);
 

@@ -37,7 +37,7 @@ public record Problem(
     List<Consequence> consequences)
     implements ProblemBuilder.With {
 
-  /** With {@code Problem: } and a time of 16 characters, {@link #firstLine} then has 80. */
+  /** The longest message, in characters. With {@code Problem: } and a time of 16 characters, {@link #firstLine} then fits into 80 columns. */
   public static final int MAX_MESSAGE = 47;
 
   /** Returns a line such as {@code Problem: shop is offline since 08:50}. */
@@ -52,7 +52,7 @@ public record Problem(
     return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
   }
 
-  /** A severity of a later release counts as urgent, so that it is not overlooked. */
+  /** Whether a person must act. An unknown severity from a later release counts as urgent, so that it is not overlooked. */
   public boolean needsPerson() {
     return !severity.is(Severity.WARNING);
   }
@@ -77,9 +77,9 @@ public record Problem(
 
   /** How urgent a problem is. */
   public enum Severity {
-    /** It does not end unless a person acts. */
+    /** The problem does not end unless a person acts. */
     NEEDS_PERSON,
-    /** It is only a risk, or it ends by itself. */
+    /** The problem is only a risk, or it ends by itself. */
     WARNING
   }
 }

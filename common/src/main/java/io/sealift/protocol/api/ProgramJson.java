@@ -13,11 +13,11 @@ public record ProgramJson(String version, String date, Open<ProgramAge> age) {
   /** How a release relates to that of the head office. */
   public enum ProgramAge {
     SAME,
-    /** It is at most twelve months behind, which is supported. */
+    /** The release is at most twelve months older than the head office's, which is supported. */
     OLDER,
-    /** It is more than twelve months behind. */
+    /** The release is more than twelve months older than the head office's. */
     TOO_OLD,
-    /** It was upgraded before the head office. */
+    /** The machine was upgraded before the head office. */
     NEWER
   }
 
@@ -35,7 +35,7 @@ public record ProgramJson(String version, String date, Open<ProgramAge> age) {
     return program.version().isNewerThan(own.version()) ? ProgramAge.NEWER : ProgramAge.SAME;
   }
 
-  /** As {@code 0.1.0} or {@code 0.1.0 (too old)}. */
+  /** Returns the release for display, as {@code 0.1.0} or {@code 0.1.0 (too old)}. */
   public String words() {
     return version + (age.is(ProgramAge.TOO_OLD) ? " (too old)" : "");
   }

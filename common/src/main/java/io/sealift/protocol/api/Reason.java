@@ -8,7 +8,7 @@ import java.util.Optional;
  * refusal.
  */
 public enum Reason {
-  // Rules that need no separate reason.
+  // Generic reasons, for refusals that need no specific one.
   INVALID(Code.INVALID, "%s"),
   UNAUTHENTICATED(Code.UNAUTHENTICATED, "%s"),
   FORBIDDEN(Code.FORBIDDEN, "%s"),
@@ -170,8 +170,7 @@ public enum Reason {
   }
 
   /**
-   * Returns the name that REST answers show. Other reasons may tell more than their text, such as
-   * which access keys exist.
+   * Returns the reason's name, if REST responses may show it. Other names could reveal more than their text, such as which access keys exist.
    */
   public Optional<String> publishedName() {
     return switch (this) {
@@ -194,7 +193,7 @@ public enum Reason {
     return text;
   }
 
-  /** Whether the caller is not authenticated, or lacks a right. A limit is no denial. */
+  /** Whether the caller is not authenticated, or lacks a right. An exceeded limit does not count as a denial. */
   public boolean isDenial() {
     return switch (this) {
       case NOT_PERMITTED, READ_ONLY_ACCOUNT, OUT_OF_SCOPE, NOT_ADMINISTRATOR -> true;

@@ -98,7 +98,7 @@ public final class SiteApi {
   /**
    * @param kafka the addresses of the brokers
    * @param storeId the store that the machine needs; absent for a new region
-   * @param keyRingId the same for the key ring
+   * @param keyRingId the key ring that the machine needs; absent for a new region
    * @param agents the region's running agents
    * @param links from and to the region
    * @param imagesOf the account whose images the machine's login can pull; absent for no login

@@ -16,7 +16,7 @@ import java.util.Optional;
 public record SitesJson(
     AccountApi.SessionJson session, List<String> signingKeys, List<SiteJson> sites) {
   /**
-   * A region's agents, and whether they know all that concerns them.
+   * A region's agents, and whether their view of images and rights is up to date.
    *
    * @param agents the running ones first, and then those that may serve without the head office
    * @param behind why the site may still serve an older view: its hosts do not get new releases,

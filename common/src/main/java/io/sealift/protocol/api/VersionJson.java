@@ -42,20 +42,20 @@ public record VersionJson(
 
   /** How far a version has come. */
   public enum VersionState {
-    /** Its import runs. */
+    /** The version is being imported. */
     CREATING,
-    /** Its import has failed. */
+    /** The version's import has failed. */
     FAILED,
-    /** The rule requires a signature that it lacks, so it is neither copied nor released. */
+    /** The rule requires a signature that the version lacks, so it is neither copied nor released. */
     UNSIGNED,
     /** An older version is still being copied. */
     WAITING,
-    /** It is being copied for its release. */
+    /** The version is being copied for its release. */
     CANDIDATE,
-    /** It waits for its release. */
+    /** All required regions have the version, and it waits for its release. */
     READY,
     RELEASED,
-    /** It was passed over. */
+    /** The version was passed over, for example because a newer one was released first. */
     SKIPPED,
     WITHDRAWN
   }

@@ -52,7 +52,7 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
         until > from ? until - from : until - from + DAY);
   }
 
-  /** For a client, which only shows the hours. A newer release may allow other forms. */
+  /** Wraps the text without parsing it, for a client that only displays it. A newer release may allow forms that this one cannot parse. */
   public static WeeklyHours onlyText(String text) {
     return new WeeklyHours(text, Set.of(), 0, 0);
   }

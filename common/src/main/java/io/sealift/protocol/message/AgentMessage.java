@@ -127,11 +127,11 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * A machine asks for the agent's id each second, until a coordinator grants it.
+   * A machine's claim of an agent id. It is repeated each second, until a coordinator grants it.
    *
    * @param machine differs between a clone and its original
-   * @param address the machine's own, for people
-   * @param heldAt from the last refusal. It marks a clone, also for a restarted coordinator
+   * @param address the machine's own address, for messages
+   * @param heldAt the address of the id's holder, from the last refusal. It marks a clone, also for a restarted coordinator
    */
   record IdClaimed(
       AgentId agentId, RegionId region, String machine, Endpoint address, Optional<Endpoint> heldAt)
@@ -244,7 +244,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param file in base64
    */
   record KeyRingSaved(AgentId agentId, RegionId region, String file) implements AgentMessage {
-    /** A site's records have at most 1 MiB. This is enough for about 1,500 keys. */
+    /** The largest backup of a key ring, enough for about 1,500 keys. In base64, it must fit into a site's record of 1 MiB. */
     public static final int MAX_BYTES = 720 << 10;
   }
 

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * for a minute. Safe for use by many threads.
  */
 public class AgentRegistry {
-  /** Kafka cannot serve more agents: each one is a member of its region's share group. */
+  /** The most agents in one region. It is Kafka's limit for the members of a share group. */
   public static final int MOST_OF_REGION = 1000;
 
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -100,9 +100,9 @@ public class AgentRegistry {
   }
 
   /**
-   * Expects the region's resting agents to register as soon as busy ones would.
+   * Notes a roll call: shortens the timeout of the region's resting agents to that of busy ones.
    *
-   * @return whether there are any that were not called yet
+   * @return whether any resting agent was not called yet
    */
   public synchronized boolean call(RegionId region, Instant now) {
     List<Heard> resting =
@@ -119,7 +119,7 @@ public class AgentRegistry {
     return !resting.isEmpty();
   }
 
-  /** From now on, the region has no agents. */
+  /** Marks the region as removed, so that all registrations of its agents are ignored. */
   public synchronized void removed(RegionId region) {
     admitted.put(region, Instant.MAX);
   }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quotation> detail) {
   private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");
 
-  /** What the agent has found out. */
+  /** The cause of the absence, as the agent has diagnosed it. */
   public enum Cause {
     LINK_DOWN("the agent ran, but could not reach the head office"),
     STOPPED("the agent was stopped"),

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Optional;
 
 /**
- * One line of the doctor. Its texts are quotations, because a site sends them to the head office.
+ * The result of one check of {@code sealift doctor}. Its texts are untrusted, because a site sends them to the head office.
  *
  * @param check what was checked, as one word such as {@code disk}
  * @param remedy present for a failure
  */
 public record CheckResult(
     String check, Verdict verdict, Quotation text, Optional<Quotation> remedy) {
-  /** A check that could not run is neither good nor bad. */
+  /** Whether a check has passed, has failed, or could not run. */
   public enum Verdict {
     OK,
     FAILED,

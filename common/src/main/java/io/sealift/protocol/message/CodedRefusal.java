@@ -15,8 +15,9 @@ public record CodedRefusal(FailureCode code, String message) {
   private record Fields(FailureCode code, Optional<String> message) {}
 
   /**
-   * A code that only a newer release knows becomes {@code NEEDS_UPGRADE}, and keeps its message.
-   */
+   * Parses the body of an agent's error response. A code that only a newer release knows becomes {@code NEEDS_UPGRADE}, and keeps its message. 
+ * @throws IOException if the body is not a refusal in JSON
+ */
   public static CodedRefusal read(String body) throws IOException {
     try {
       Fields fields = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);

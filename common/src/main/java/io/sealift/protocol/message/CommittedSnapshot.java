@@ -21,7 +21,7 @@ public record CommittedSnapshot(
     String dataSegments,
     long plainBytes,
     long storedBytes) {
-  /** Room for the manifest and the tables of a tiny disk. */
+  /** The allowance for metadata in {@link #fits}: the manifest and tables of a tiny disk can exceed its data. */
   private static final long SPARE_BYTES = 16 << 20;
 
   public CommittedSnapshot {

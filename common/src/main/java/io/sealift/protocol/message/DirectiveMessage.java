@@ -61,13 +61,13 @@ public sealed interface DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "ticket-key/";
 
-    /** A key is removed after another coordinator has announced its own this often. */
+    /** A coordinator's ticket key is removed if it stays silent for this many announcements of another coordinator. */
     public static final int MISSED_ANNOUNCEMENTS = 6;
 
-    /** Adds only the times that differ, so that the usual message stays small. */
+    /** Returns a copy with the wall-clock time and the confirmed time. Redundant times are left out, so that the usual message stays small. */
     public TicketKey with(Instant now, Instant sure) {
-      var wall = Optional.of(now).filter(time -> Duration.between(at, time).abs().toSeconds() > 0);
-      var differing = Optional.of(sure).filter(time -> !time.equals(now));
+      Optional<Instant> wall = Duration.between(at, now).abs().toSeconds() > 0 ? Optional.of(now) : Optional.empty();
+Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(sure);
       return new TicketKey(coordinatorId, publicKey, at, wall, differing, release);
     }
 
@@ -198,10 +198,11 @@ public sealed interface DirectiveMessage {
 
     /** Returns the agent that a record's key names; empty for the keys of other directives. */
     public static Optional<AgentName> agentOf(String key) {
-      return Optional.of(key)
-          .filter(any -> key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME))
-          .map(any -> key.split("/", -1))
-          .map(parts -> new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
+      if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
+return Optional.empty();
+}
+String[] parts = key.split("/", -1);
+return Optional.of(new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
     }
   }
 
@@ -217,7 +218,7 @@ public sealed interface DirectiveMessage {
   }
 
   /**
-   * How a region receives from others.
+   * A region's rate limit and hub for incoming copies.
    *
    * @param bytesPerSecond for each agent; 0 while the region receives nothing, absent without a
    *     limit

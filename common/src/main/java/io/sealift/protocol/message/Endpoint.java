@@ -21,7 +21,7 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Callers put the host into a URL, which must not fail for a host that a site has chosen. */
+  /** Whether the host is valid in a URL. Callers build URLs from hosts that a site has chosen, and that must not throw. */
   private static boolean fitsUrl(String host) {
     try {
       return new URI("https://" + host).getHost() != null;
@@ -30,17 +30,20 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Also takes an IPv6 address without brackets. Its zone means nothing to other machines. */
+  /** Creates an endpoint, and also accepts an IPv6 address without brackets. Its zone id is dropped, because it means nothing to other machines. */
   public static Endpoint of(String host, int port) {
     return new Endpoint(inUrl(host), port);
   }
 
-  /** Returns a host as it stands before a port. */
+  /** Returns the host as a URL writes it, with brackets around an IPv6 address. */
   public static String inUrl(String host) {
     boolean needsBrackets = host.contains(":") && !host.startsWith("[");
     return needsBrackets ? "[" + host.replaceFirst("%.*", "") + "]" : host;
   }
 
+/** Parses {@code host:port}.
+ * @throws IllegalArgumentException if the text has another form, or an invalid host or port
+ */
   @JsonCreator
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

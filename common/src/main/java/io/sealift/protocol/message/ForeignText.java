@@ -16,7 +16,7 @@ public final class ForeignText {
   /** The reason for refusing a field with such characters. */
   public static final String REFUSAL = "must not have control or bidirectional characters";
 
-  /** It includes the four Hangul fillers, which are letters that show nothing. */
+  /** Matches control and invisible characters. That includes the four Hangul fillers, which are letters that show nothing. */
   private static final Pattern STEERING =
       Pattern.compile(
           "[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\u115f\\u1160\\u3164\\uffa0&&[^\\u200c\\u200d]]");
@@ -37,7 +37,7 @@ public final class ForeignText {
     return STEERING.matcher(text).replaceAll("?");
   }
 
-  /** Returns the same JSON object with these characters escaped. The object must be in one line. */
+  /** Returns the same JSON object with all control and invisible characters escaped. The object must be in one line. */
   public static String escapedJson(String json) {
     return STEERING.matcher(json).replaceAll(found -> escaped(found.group()));
   }

@@ -27,11 +27,10 @@ public record JournalPosition(long journal, String term, long revision) {
 
   /** Reads what {@link #text} writes. Empty for any other text. */
   public static Optional<JournalPosition> parse(String text) {
-    return Optional.of(text)
-        .filter(any -> text.matches("-?\\d{1,18}:[a-z0-9]{0,20}:\\d{1,18}"))
-        .map(any -> text.split(":", -1))
-        .map(
-            parts ->
-                new JournalPosition(Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2])));
+    if (!text.matches("-?\\d{1,18}:[a-z0-9]{0,20}:\\d{1,18}")) {
+return Optional.empty();
+}
+String[] parts = text.split(":", -1);
+return Optional.of(new JournalPosition(Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2])));
   }
 }

@@ -50,7 +50,7 @@ public final class JsonMessageCodec<M> {
 
   /**
    * Creates a codec for texts that only {@link #encode} writes. It is like {@link #whole}, but does
-   * not look for duplicate ones. That check takes a tenth of the decoding time.
+   * not look for duplicate fields. That check takes a tenth of the decoding time.
    */
   public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
     // ObjectReader.without cannot switch this feature off.
@@ -109,7 +109,9 @@ public final class JsonMessageCodec<M> {
     }
   }
 
-  /** Reads some fields of a message that needs a newer release, in order to answer its sender. */
+  /** Reads some fields of a message that needs a newer release, in order to answer its sender. 
+ * @throws MessageFormatException if even these fields cannot be read
+ */
   public static <T> T outline(byte[] bytes, Class<T> fields) throws MessageFormatException {
     try {
       return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), fields);

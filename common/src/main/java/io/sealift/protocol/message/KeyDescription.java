@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * Describes a key, without the key itself. {@code owner} is empty for the region's own keys.
  *
- * @param version the newest version, from 1. It seals; it and all older versions open
+ * @param version the newest version, from 1. Only the newest version encrypts, but all versions decrypt
  * @param rotation absent for a key with one version and no automatic rotation
  * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
  *     ring is older. An automatic rotation does not count
@@ -54,8 +54,7 @@ public record KeyDescription(
   }
 
   /**
-   * Joins this description with an older one from a backup. A key that either shows as unusable
-   * stays so. A deletion that only the older one shows was cancelled, so that key is only disabled.
+   * Merges this description with an older one from a backup. If either shows the key as unusable, the result does too. A deletion that only the backup shows was cancelled later, so the key is then only disabled.
    */
   public KeyDescription reconciledWith(KeyDescription older) {
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED

@@ -19,7 +19,7 @@ public record KeyProtection(Kind kind, Optional<Quotation> problem) {
     CREDENTIAL,
     COMMAND,
     VAULT,
-    /** Only a newer release knows it. */
+    /** A kind of protection that only a newer release knows. */
     @JsonEnumDefaultValue
     OTHER
   }

@@ -44,7 +44,7 @@ public record OtherAddresses(
     }
   }
 
-  /** Whether the address can mean this machine to another one. */
+  /** Whether other machines can use the address: it is no loopback, wildcard, link-local or multicast address. */
   public static boolean isUsable(InetAddress address) {
     return !address.isLoopbackAddress()
         && !address.isAnyLocalAddress()

@@ -30,7 +30,9 @@ public final class PeerJson {
 
   private PeerJson() {}
 
-  /** Reads one value, and ignores its unknown fields. */
+  /** Reads one value, and ignores its unknown fields. 
+ * @throws NewerReleaseException if the value needs a newer release, or has an unknown type or constant
+ */
   public static <T> T read(byte[] json, Class<T> type) throws IOException {
     return type.cast(read(json, StrictJson.lenient(type)));
   }
@@ -54,12 +56,14 @@ public final class PeerJson {
     }
   }
 
-  /** Reads a value of which no field may be lost, because it limits a right or is written again. */
+  /** Reads a value, and refuses unknown fields. Use it if a field could restrict a right, or if the value is written back.
+ * @throws NewerReleaseException if the value needs a newer release, or has an unknown field, type or constant */
   public static <T> T readWhole(byte[] json, Class<T> type) throws IOException {
     return type.cast(read(json, StrictJson.mapper().readerFor(type)));
   }
 
-  /** Refuses an object if its {@link #NEEDS_RELEASE} is newer than this program. */
+  /** Checks the field {@link #NEEDS_RELEASE} of a JSON object.
+ * @throws NewerReleaseException if it names a newer release than this program, or no valid one */
   public static void requireRelease(byte[] json) throws IOException {
     // Nearly no text has the field, and this search costs much less than a second parse.
     if (!new String(json, StandardCharsets.ISO_8859_1).contains(NEEDS_RELEASE)) {

@@ -15,27 +15,26 @@ import java.util.stream.Collectors;
  * @param text for its author's own use, and for logs; never for a sentence
  */
 public record Quotation(@JsonValue String text) {
-  /** Less than a refusal keeps of a detail, so that the closing mark is not cut off. */
+  /** The most characters that are shown. It is below the limit for a refusal's detail, so that the closing quotation mark is not cut off. */
   private static final int MOST_SHOWN = 700;
 
   /**
-   * Unicode has too many characters that look like a quotation mark to list them, and some are
-   * letters. So this lists the allowed ones. Letters that run from right to left could move a mark.
+   * The allowlist of letters. A denylist would not work, because many Unicode characters look like quotation marks. Right-to-left letters are left out, because they could visually move a mark.
    */
   private static final String LETTERS =
       "A-Za-zÀ-ňŊ-žΆΈ-ώЀ-џ\\u3041-\\u3096\\u30a1-\\u30fa\\u30fc\\u4e00-\\u9fff\\uac00-\\ud7a3";
 
   private static final Pattern UNKNOWN = Pattern.compile("[^ -~…" + LETTERS + "]");
 
-  /** An apostrophe stays inside a word. A shell would run {@code $(…)} even between the marks. */
+  /** The characters to remove: quotation marks, and shell characters that work even inside them, as in {@code $(…)}. An apostrophe inside a word stays. */
   private static final Pattern MARKS = Pattern.compile("[\"`$\\\\]|(?<![A-Za-z])'|'(?![A-Za-z])");
 
-  /** With many spaces, a text could start a line of its own in a terminal. */
+  /** Runs of spaces are collapsed, because they could make a terminal wrap the text so that it looks like a separate line. */
   private static final Pattern SPACES = Pattern.compile(" {2,}");
 
   private static final Pattern WORD = Pattern.compile("[\\w./:@+\\[\\]-]{1,255}");
 
-  /** Up to the last mark, or to the end if a cut has left only one. */
+  /** Matches from a line's first quotation mark to its last, or to the end if the closing mark was cut off. */
   private static final Pattern QUOTED = Pattern.compile("\"(.*\"|.*)", Pattern.DOTALL);
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -83,7 +82,7 @@ public record Quotation(@JsonValue String text) {
   }
 
   /**
-   * Empties the quotations of a line, for a reader that would format them or find links in them.
+   * Replaces the quoted part of a line with an ellipsis, for a receiver such as a chat, which would render its markup and links.
    */
   public static String leftOut(String line) {
     return QUOTED.matcher(line).replaceFirst("\"…\"");

@@ -19,17 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns the same object for an id or a time that was read a moment ago. Neighbours in the journal
- * repeat their ids and times, and millions of entities name the same few regions, accounts and
- * keys. Safe for use by many threads.
+ * Interns recently parsed ids and times, to save memory. Neighbouring records of the journal repeat them, and millions of entities name the same few regions, accounts and keys. Safe for use by many threads.
  */
 final class RecentValues extends DelegatingDeserializer {
   private static final long serialVersionUID = 1;
 
-  /** A power of two. */
+  /** The number of cache slots for each type. Must be a power of two. */
   private static final int PLACES = 512;
 
-  /** More than any id or time has. */
+  /** The longest text that is cached. Every valid id and time is shorter. */
   private static final int MAX_CHARACTERS = 64;
 
   private record Value(String text, Object object) {}

@@ -191,9 +191,7 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * An entry of the site's view that names a higher version than its own, for example a deleted
-   * one. No manifest may have that number, so the agent sends such entries before {@link
-   * ManifestsRead}.
+   * Proves that a version number was used: an entry of the site's view that mentions a higher version, for example a deleted one. That number may be in no manifest, so the agent sends these entries before {@link ManifestsRead}.
    *
    * @param entry the text of a signed image
    */

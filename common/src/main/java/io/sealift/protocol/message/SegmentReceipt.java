@@ -21,7 +21,7 @@ public record SegmentReceipt(
     long plainBytes,
     long storedBytes,
     String digest) {
-  /** Twice the largest segment. A region reports the sizes, and their sums must not overflow. */
+  /** The limit for reported sizes: twice the largest segment. It keeps an untrusted region from overflowing their sums. */
   static final long MAX_BYTES = 32L << 30;
 
   public SegmentReceipt {

@@ -24,7 +24,7 @@ public record StoreStatus(
   public enum Kind {
     DIRECTORY,
     S3,
-    /** Only a newer release knows it. */
+    /** A kind of store that only a newer release knows. */
     @JsonEnumDefaultValue
     OTHER
   }

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class StrictJson {
   static final int MAX_DEPTH = 32;
 
-  /** The longest text is the list of hashes of a full disk of 32 TiB, with 12.2 MiB. */
+  /** The limit for one JSON string. The longest real one has 12.2 MiB: the hashes of a full disk of 32 TiB. */
   private static final int MAX_STRING_CHARACTERS = 16 << 20;
 
   private static final JsonMapper MAPPER = build();
@@ -85,7 +85,7 @@ public final class StrictJson {
     return value;
   }
 
-  /** Writes a value of this program. A failure is a defect. */
+  /** Serializes one of this program's own types. A failure is a defect, so the exception is unchecked. */
   public static byte[] bytes(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -145,7 +145,7 @@ public final class StrictJson {
         .flatMap(type -> type.isSealed() ? typesOf(type) : Stream.of(type));
   }
 
-  /** Returns the name of such a type: {@code CopySegment} is {@code copy-segment}. */
+  /** Returns the JSON type name of a sealed interface's subtype: {@code CopySegment} is {@code copy-segment}. */
   public static String nameOf(Class<?> type) {
     @Nullable JsonTypeName given = type.getAnnotation(JsonTypeName.class);
     return given == null
@@ -153,7 +153,7 @@ public final class StrictJson {
         : given.value();
   }
 
-  /** Replaces annotations that would repeat the code. */
+  /** Derives required fields, subtypes and type names from the Java declarations, so that they need no Jackson annotations. */
   private static final class Annotations extends JacksonAnnotationIntrospector {
     /** Requires every parameter of a constructor, unless it is an {@link Optional}. */
     @Override

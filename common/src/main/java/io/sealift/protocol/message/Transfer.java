@@ -3,11 +3,11 @@ package io.sealift.protocol.message;
 import java.util.Locale;
 import java.util.Optional;
 
-/** How the blocks of a copy reach the target region. The copy is the same. */
+/** How the blocks of a copy reach the target region. All modes produce the same copy. */
 public enum Transfer {
-  /** As a patch for a rule, under a rate limit, and if the link is slower than the work. */
+  /** Uses a patch for the copies of a replication rule, under a rate limit, or if the link is slow enough for a patch to save time. */
   AUTO,
-  /** Never as a patch. */
+  /** Sends the changed blocks whole, never as a patch. */
   PLAIN,
   /** Always as a patch, if the region has an older version. */
   COMPACT,
@@ -26,7 +26,7 @@ public enum Transfer {
                 .formatted(setting == FULL ? "full" : "plain or full"));
   }
 
-  /** Whether lengths on the network may depend on the content. An import's store follows it too. */
+  /** Whether blocks may be compressed, which lets their lengths reveal something about the content. For an import, this also applies to the stored blocks. */
   public boolean allowsCompression() {
     return this == AUTO || this == COMPACT;
   }

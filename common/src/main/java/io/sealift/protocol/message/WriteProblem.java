@@ -4,8 +4,7 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import io.sealift.model.WriteRefusal;
 
 /**
- * Where and why an agent cannot write. It has no free text, so that the cause also reaches metrics
- * and chats, which get no words of a site.
+ * Where and why an agent cannot write. It has no free text, so the cause can also appear in metrics and chat messages, which never show a site's untrusted text.
  */
 public record WriteProblem(Target target, WriteRefusal cause) {
   /** The places that an agent writes, the most important first. They may share one disk. */
@@ -15,12 +14,12 @@ public record WriteProblem(Target target, WriteRefusal cause) {
     STORE,
     KEY_RING,
     AUDIT_LOG,
-    /** Only a newer release knows it. */
+    /** A place that only a newer release knows. */
     @JsonEnumDefaultValue
     OTHER
   }
 
-  /** For example "the disk of its store is read-only". */
+  /** Describes the problem, for example "the disk of its store is read-only". */
   public String words() {
     return switch (target) {
           case BUCKET -> "its bucket";

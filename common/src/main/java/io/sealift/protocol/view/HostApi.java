@@ -31,8 +31,7 @@ public final class HostApi {
       ApiRoute.post("/v1/site/disk-keys/unwrap", DiskPassphrase.class);
 
   /**
-   * An agent's certificate is new at each start, and its dates mean nothing at a site with a wrong
-   * clock. So the agent signs it with its lasting key, which hosts have saved.
+   * The response by which a host authenticates an agent. The agent's certificate is new at each start, and its dates mean nothing at a site with a wrong clock. So the agent signs it with its long-term key, which hosts have saved.
    *
    * @param challenge for a proof, which this agent accepts for 30 minutes. A host signs it only if
    *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
@@ -46,7 +45,7 @@ public final class HostApi {
       Optional<Integer> blockPort) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
 
-    /** The doctor needs this port before any transfer. */
+    /** Returns a copy that names the block port, so that the doctor can check that port without a transfer. */
     public Greeting withBlockPort(int port) {
       return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
     }
@@ -55,7 +54,7 @@ public final class HostApi {
       return agent.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 
-    /** Whether the agent with this lasting key has signed it. False for a malformed key. */
+    /** Whether the agent with this long-term key has signed this greeting. False for a malformed key. */
     public boolean isOf(RegionId region, String agentKey) {
       try {
         return TextVerifier.of(List.of(agentKey))
@@ -67,14 +66,14 @@ public final class HostApi {
   }
 
   /**
-   * A site that hears no coordinator.
+   * Says that the site has no contact with any coordinator.
    *
    * @param since when it last heard one, by the coordinator's clock
    */
   public record Alone(Instant since) {}
 
   /**
-   * Without a field, it means all images that the access key may see.
+   * Selects images by name or id. With neither, it selects all images that the access key may see.
    *
    * @param name the name of the versions, of any owner
    */

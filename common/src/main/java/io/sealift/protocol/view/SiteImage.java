@@ -40,7 +40,7 @@ public record SiteImage(
     return image.imageId().equals(id) || replaces.contains(id);
   }
 
-  /** Returns the highest number of the image's name that this entry shows to be used. */
+  /** Returns the highest version number that this entry mentions for the image's name. */
   public int highestNumber() {
     return Stream.concat(
             releasedLater.stream(), history.map(NameHistory::highestTakenBack).stream())

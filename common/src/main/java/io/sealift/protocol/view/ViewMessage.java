@@ -72,7 +72,7 @@ public sealed interface ViewMessage {
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
-    /** A site can invent ids, so they share keys. An agent that misses its grant claims again. */
+    /** Hashes the agent id into 4,096 record keys, so that a site cannot fill the topic with invented ids. An agent that misses its grant claims again. */
     @Override
     public String key() {
       return (heldAt.isEmpty() ? "grant/" : "refusal/") + (agentId.value().hashCode() & 0xfff);
@@ -121,7 +121,7 @@ public sealed interface ViewMessage {
       if (!backupId.matches("[0-9a-f]{32}") || offset < 0 || offset >= size || size > MAX_SIZE) {
         throw new IllegalArgumentException("a piece of a backup has a malformed id or size");
       }
-      // Refuses other text here, so that the receiver need not.
+      // Validate the base64 here, so that the receiver need not.
       byte[] unused = Base64.getDecoder().decode(data);
     }
 
@@ -135,7 +135,7 @@ public sealed interface ViewMessage {
   record SharedText(List<AccountId> readers, SignedImage image) {}
 
   /**
-   * Makes a view of the pages with these ids. All other pages are empty.
+   * Commits a view, which consists of the pages with these ids. All other pages are empty.
    *
    * @param state the state of the journal that the view shows
    * @param earlier as in {@link JournalHistory}

@@ -55,7 +55,8 @@ public final class ConfigReader {
     return new ConfigReader(declared, Optional.empty()).readAll(List.of(), file, environment);
   }
 
-  /** Reads all settings, with additional keys for another system's client. */
+  /** Reads all settings, with additional keys for another system's client.
+ * @throws ConfigException with every problem that was found */
   public static ConfigValues read(
       List<ConfigKey<?>> declared,
       OpenKeys openKeys,

@@ -20,7 +20,9 @@ public final class ConfigValues {
     this.open = Map.copyOf(open);
   }
 
-  /** The value of a setting that is required or has a default. */
+  /** The value of a setting that is required or has a default. 
+ * @throws IllegalStateException if the setting has no value
+ */
   public <T> T get(ConfigKey<T> key) {
     return find(key)
         .orElseThrow(
@@ -33,12 +35,12 @@ public final class ConfigValues {
     return Optional.ofNullable((T) values.get(key));
   }
 
-  /** Whether the user has set it, even to its default or to a wrong value. */
+  /** Whether the user has given this setting a value, even the default or an invalid one. */
   public boolean isSet(ConfigKey<?> key) {
     return setKeys.contains(key);
   }
 
-  /** The entries with the open prefix, without the prefix. They may contain secrets. */
+  /** The pass-through settings of {@link OpenKeys}, without their prefix. They may contain secrets. */
   public Map<String, String> open() {
     return open;
   }

@@ -10,7 +10,7 @@ public final class Loopback {
 
   private Loopback() {}
 
-  /** Does not resolve names. */
+  /** Whether the host is {@code localhost} or a loopback address. Does not resolve names. */
   public static boolean isLoopback(String host) {
     return FORM.matcher(host.toLowerCase(Locale.ROOT)).matches();
   }

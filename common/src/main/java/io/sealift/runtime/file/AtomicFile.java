@@ -69,8 +69,9 @@ public final class AtomicFile {
    * Creates a file. Never replaces a file: if several processes create it at once, the first one
    * wins.
    *
-   * @return whether this process created the file
-   */
+   * @return whether this process created the file 
+ * @throws UntrustedPathException if root would write into a directory of another user
+ */
   public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
       throws IOException {
     RootPaths.requireSafeLocation(Directories.of(file));
@@ -84,7 +85,7 @@ public final class AtomicFile {
     } finally {
       Files.deleteIfExists(fresh);
     }
-    // Also if the file existed: the other process may have died before its own sync.
+    // Sync even if the file existed: the other process may have died before its own sync.
     Directories.sync(Directories.of(file));
     return first;
   }
@@ -111,7 +112,7 @@ public final class AtomicFile {
     try {
       // Other users can never read a private file, not even while it is written.
       T result = writeFresh(fresh, content, PosixFilePermissions.asFileAttribute(PRIVATE));
-      // Only if needed, because FAT and some shares refuse each change of the mode.
+      // Change the mode only if needed, because FAT and some network shares refuse chmod.
       if (!mode.equals(PRIVATE)) {
         Files.setPosixFilePermissions(fresh, mode);
       }

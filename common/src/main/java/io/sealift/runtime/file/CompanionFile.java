@@ -24,7 +24,7 @@ public final class CompanionFile {
     }
     String end = "~%08x%s".formatted(name.hashCode(), suffix);
     int kept = (MAX_NAME_BYTES - RESERVE_BYTES - bytes(end)) / MAX_BYTES_OF_CHARACTER;
-    // A character may consist of two parts, which must stay together.
+    // Do not split a surrogate pair.
     int length = Character.isHighSurrogate(name.charAt(kept - 1)) ? kept - 1 : kept;
     return file.resolveSibling(name.substring(0, length) + end);
   }

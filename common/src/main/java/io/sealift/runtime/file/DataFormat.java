@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class DataFormat {
   public static final int CURRENT = 2;
 
-  /** The format of 0.1.0. Never raise it. */
+  /** The oldest readable format, that of 0.1.0. Never raise it, because all later releases must read it. */
   private static final int OLDEST = 2;
 
   /** Data has another format. This is no damage, so nothing may repair or replace the data. */
@@ -38,7 +38,8 @@ public final class DataFormat {
     return format >= OLDEST && format <= CURRENT;
   }
 
-  /** Like {@link #require(String, int)}, for data whose JSON may name the release that it needs. */
+  /** Like {@link #require(String, int)}, but also checks the release that the JSON names.
+ * @throws OtherFormatException if the format is unknown, or the data needs a newer release */
   public static void require(String subject, int found, byte[] json) throws IOException {
     try {
       PeerJson.requireRelease(json);
@@ -48,14 +49,16 @@ public final class DataFormat {
     require(subject, found);
   }
 
-  /** Refuses an unknown format. The subject names the data and its place. */
+  /** Checks the number of a data format. The subject names the data and its place.
+ * @throws OtherFormatException if this release does not read that format */
   public static void require(String subject, int found) throws OtherFormatException {
     if (!isKnown(found)) {
       throw new OtherFormatException(subject, found);
     }
   }
 
-  /** Throws the refusal that has caused this failure. Does nothing for any other failure. */
+  /** Unwraps a failure that another data format has caused. Does nothing for any other failure.
+ * @throws OtherFormatException if it is among the failure's causes */
   public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
     Optional<OtherFormatException> refusal = refusalIn(failure);
     if (refusal.isPresent()) {
@@ -63,7 +66,7 @@ public final class DataFormat {
     }
   }
 
-  /** Returns the refusal that has caused this failure, if there is one. */
+  /** Finds an {@link OtherFormatException} in the failure's chain of causes. */
   public static Optional<OtherFormatException> refusalIn(Throwable failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .filter(OtherFormatException.class::isInstance)

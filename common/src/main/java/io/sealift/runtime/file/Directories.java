@@ -36,7 +36,7 @@ public final class Directories {
 
   private Directories() {}
 
-  /** Says why a path is no regular file. A closed directory hides whether the file exists. */
+  /** Says why a path is no regular file. A directory without permission hides whether the file exists. */
   public static String whyNoFile(Path path) {
     return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
   }
@@ -57,7 +57,7 @@ public final class Directories {
     }
   }
 
-  /** Like {@link #sync}, but fails without support. For the only copy of images or keys. */
+  /** Like {@link #sync}, but fails if the file system cannot sync directories. Use it for the only copy of images or keys. */
   public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -137,7 +137,9 @@ public final class Directories {
     }
   }
 
-  /** Deletes the directory with its content, if it exists. */
+  /** Deletes the directory with its content, if it exists. 
+ * @throws UntrustedPathException if root would delete in a directory of another user
+ */
   public static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
@@ -156,7 +158,7 @@ public final class Directories {
   }
 
   /**
-   * Whether the file exists, and belongs to another user than this process. A link counts itself.
+   * Whether the file exists, and belongs to another user than this process. Symbolic links are not followed.
    * Unlike {@link #isOwn}, it writes nothing. So it is safe in a directory that others can change.
    */
   public static boolean isForeign(Path file) throws IOException {
@@ -200,7 +202,9 @@ public final class Directories {
     }
   }
 
-  /** Creates the directory and its missing parents, durably. */
+  /** Creates the directory and its missing parents, durably. 
+ * @throws UntrustedPathException if root would write into a directory of another user
+ */
   public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
     List<Path> changed = new ArrayList<>();
     @Nullable Path missing = directory.toAbsolutePath().normalize();
@@ -212,7 +216,7 @@ public final class Directories {
     }
     RootPaths.requireSafeLocation(directory);
     Files.createDirectories(directory, attributes);
-    // In a directory like /tmp, another user may have been faster.
+    // Check again: in a shared directory like /tmp, another user may have created the path first.
     RootPaths.requireSafeLocation(directory);
     for (Path parent : changed) {
       sync(parent);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * freed however the process ends. On other systems, {@link #close} deletes it.
  */
 public final class TemporaryFile implements AutoCloseable {
-  /** Space that must stay free, because a foreign file may hold more than fits. */
+  /** Space that must stay free, because untrusted input may be larger than the disk. */
   private static final long FREE_BYTES = 64L << 20;
 
   private final FileChannel channel;
@@ -27,7 +27,9 @@ public final class TemporaryFile implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  /** Creates an empty file on the directory's file system. */
+  /** Creates an empty file on the directory's file system. 
+ * @throws IOException also if root would write into a directory of another user
+ */
   public static TemporaryFile create(Path directory) throws IOException {
     RootPaths.requireSafeLocation(directory);
     Path name = Files.createTempFile(directory, "sealift-", ".tmp");
@@ -45,7 +47,7 @@ public final class TemporaryFile implements AutoCloseable {
     }
   }
 
-  /** Linux lists the open files of a process, and each entry can be opened like the file itself. */
+  /** Finds the file's entry in {@code /proc/PID/fd}, which can still be opened after the file is unlinked. */
   private static Optional<Path> descriptorOf(Path file) throws IOException {
     Path descriptors = Path.of("/proc", Long.toString(ProcessHandle.current().pid()), "fd");
     if (!Files.isDirectory(descriptors)) {
@@ -71,8 +73,8 @@ public final class TemporaryFile implements AutoCloseable {
   }
 
   /**
-   * Fails if the disk of a growing file is almost full. The file needs no name, and so no
-   * directory.
+   * Checks the free space for a growing file, which may be unlinked.
+ * @throws IOException if less than 64 MiB are free
    */
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();

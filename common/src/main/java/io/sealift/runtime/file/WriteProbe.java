@@ -15,14 +15,13 @@ import java.util.UUID;
 
 /** Finds out whether a directory takes writes. */
 public final class WriteProbe {
-  /** Some file systems keep a smaller file in its inode, even if they are full. */
+  /** The size of the test write. Some file systems keep a smaller file in its inode, even if they are full. */
   private static final int BYTES = 4096;
 
   private WriteProbe() {}
 
   /**
-   * Writes a file without a name. Only a write tells: a pool of read-only disks, or a disk without
-   * inodes, looks writable. Also empty for a missing directory, which has its own check.
+   * Writes a temporary file, and returns why that failed. Only a real write is reliable: a pool of read-only disks, or a disk without free inodes, looks writable. Empty on success, and for a missing directory, which has a separate check.
    */
   public static Optional<WriteRefusal> refusal(Path directory) {
     try (FileChannel file =
@@ -40,7 +39,7 @@ public final class WriteProbe {
     }
   }
 
-  /** Empty unless the error concerns only writes. */
+  /** Classifies an error as a denied write, a full disk or a read-only disk. Empty for any other error. */
   public static Optional<WriteRefusal> refusal(IOException error) {
     return error instanceof AccessDeniedException
         ? Optional.of(WriteRefusal.DENIED)

@@ -21,7 +21,7 @@ public record ActingUser(int uid, List<Integer> groups) {
   private static final ActingUser ROOT = new ActingUser(0, List.of(0));
   private static final boolean STARTED_AS_ROOT = isProcessOfRoot();
 
-  /** New threads inherit the value, as they inherit the user from the kernel. */
+  /** The user that each thread acts as. New threads inherit the value, as they inherit their user from the kernel. */
   private static final ThreadLocal<ActingUser> CURRENT =
       new InheritableThreadLocal<>() {
         @Override
@@ -30,7 +30,7 @@ public record ActingUser(int uid, List<Integer> groups) {
         }
       };
 
-  /** Closing it returns to the user before. Only the thread that has opened it may close it. */
+  /** A temporary change of user. Closing it restores the previous user. Only the thread that has opened it may close it. */
   @FunctionalInterface
   public interface Scope extends Closeable {}
 
@@ -42,7 +42,7 @@ public record ActingUser(int uid, List<Integer> groups) {
 
   private static boolean isProcessOfRoot() {
     try {
-      // Java takes user.name from the list of users, which a container may lack.
+      // Prefer the uid, because Java takes user.name from /etc/passwd, which a container may lack.
       return Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
     } catch (IOException e) {
       return "root".equals(System.getProperty("user.name"));
@@ -82,7 +82,9 @@ public record ActingUser(int uid, List<Integer> groups) {
     return before::become;
   }
 
-  /** Returns to root for a while, for files and programs that only root controls. */
+  /** Returns to root for a while, for files and programs that only root controls. 
+ * @throws IOException if the kernel refuses the change of user
+ */
   public static Scope enterRoot() throws IOException {
     return ROOT.enter();
   }
@@ -121,7 +123,7 @@ public record ActingUser(int uid, List<Integer> groups) {
       Native.register(SystemCalls.class, "c");
     }
 
-    /** The saved user id stays 0, which allows the return. A started program does not get it. */
+    /** Sets this thread's user and groups. The saved user id stays 0, so the thread can return to root. Child programs do not inherit the saved id. */
     static void setUser(ActingUser user) {
       int group = user.groups.get(0);
       syscall(SETRESUID, 0, 0, 0);

@@ -35,7 +35,9 @@ public final class OpenedFile implements Closeable {
     this.descriptor = descriptor;
   }
 
-  /** Opens a file, a directory or a socket for callers that need a path. */
+  /** Opens a file, a directory or a socket for callers that need a path. 
+ * @throws UntrustedPathException if root would follow a link that another user can change
+ */
   public static OpenedFile of(Path file) throws IOException {
     Optional<RootPaths.Exposure> exposure = RootPaths.exposure(file);
     if (exposure.isEmpty()) {
@@ -53,7 +55,7 @@ public final class OpenedFile implements Closeable {
         new OpenedFile(
             descriptors.resolve(Integer.toString(number)), () -> Descriptors.close(number));
     try {
-      // Linux tells where the opened file really is.
+      // Check again after opening: the descriptor's link in /proc shows the file's real path.
       requireNoLink(file, Files.readSymbolicLink(opened.path), exposure.get());
       return opened;
     } catch (IOException e) {
@@ -73,7 +75,8 @@ public final class OpenedFile implements Closeable {
     }
   }
 
-  /** Replaces {@link Files#newInputStream}. Thread-safe. */
+  /** Like {@link Files#newInputStream}, but safe for root. Thread-safe.
+ * @throws UntrustedPathException if root finds a link or a special file in a directory of another user */
   public static InputStream newInputStream(Path file) throws IOException {
     Optional<RootPaths.Exposure> exposure = RootPaths.exposure(file);
     return exposure.isEmpty()
@@ -81,14 +84,15 @@ public final class OpenedFile implements Closeable {
         : Channels.newInputStream(openWithoutLinks(file, exposure.get()));
   }
 
-  /** Replaces {@link Files#readAllBytes}. Thread-safe. */
+  /** Like {@link Files#readAllBytes}, but safe for root. Thread-safe.
+ * @throws UntrustedPathException as {@link #newInputStream} does */
   public static byte[] readAllBytes(Path file) throws IOException {
     try (InputStream input = newInputStream(file)) {
       return input.readAllBytes();
     }
   }
 
-  /** Means this file until it is closed, also for child processes. */
+  /** Returns a path that refers to this file until it is closed, also in child processes. */
   public Path path() {
     return path;
   }
@@ -96,7 +100,7 @@ public final class OpenedFile implements Closeable {
   private static SeekableByteChannel openWithoutLinks(Path file, RootPaths.Exposure exposure)
       throws IOException {
     Path whole = exposure.resolved();
-    // These checks only give a clear message. What follows them is safe by itself.
+    // These checks only give a clear message. The opening below follows no links, so it is safe without them.
     requireNoLink(file, file.toRealPath(), exposure);
     if (Files.readAttributes(whole, BasicFileAttributes.class).isOther()) {
       throw new UntrustedPathException(
@@ -143,8 +147,7 @@ public final class OpenedFile implements Closeable {
   }
 
   /**
-   * Java hides the number of a descriptor. Streams need none, which saves short commands this
-   * library.
+   * Calls open and close through JNA, because Java hides the number of a file descriptor. It is a separate class, so that commands that only need streams do not load JNA.
    */
   private static final class Descriptors {
     /** O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Such an opening has no effect on the file. */

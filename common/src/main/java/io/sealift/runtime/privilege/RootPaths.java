@@ -22,20 +22,20 @@ public final class RootPaths {
   private static final int MAX_LINKS = 40;
 
   /**
-   * A system property for a container, where root has nothing that the owners of its files lack.
+   * The system property that turns off the checks of locations and contents. It is for containers, where root has no more rights than the owners of the files.
    */
   private static final String TRUST_ALL = "sealift.trust-all-directories";
 
-  /** These name the directories with the logins and the cache. */
+  /** The environment variables that name the directories with the logins and the cache. */
   private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
 
   /** What must be safe from other users. */
   private enum Demand {
     /** The directories and links. As in Git, the user who has called sudo is trusted. */
     LOCATION,
-    /** Also the content of the file. */
+    /** The directories and links, and also the content of the file. */
     CONTENT,
-    /** The same without any trusted user, because a timer outlives the right to call sudo. */
+    /** Like {@link #CONTENT}, but the caller of sudo is not trusted, because a timer may outlive that user's right to call sudo. */
     ONLY_ROOT
   }
 
@@ -48,7 +48,9 @@ public final class RootPaths {
 
   private RootPaths() {}
 
-  /** Refuses root's environment if it names a directory of another user, as after {@code su}. */
+  /** Refuses root's environment if it names a directory of another user, as after {@code su}. 
+ * @throws UntrustedPathException if another user can change one of these directories
+ */
   public static void requireHomes(Map<String, String> environment) throws IOException {
     for (String name : HOMES) {
       String value = environment.getOrDefault(name, "");
@@ -60,10 +62,11 @@ public final class RootPaths {
   }
 
   /**
-   * Throws {@link UntrustedPathException} unless only root can change the path and its content.
+   * Checks a path without trusting the user who has called sudo.
    *
-   * @param what names the path for the user, as {@code --run}
-   */
+   * @param what names the path for the user, as {@code --run} 
+ * @throws UntrustedPathException unless only root can change the path and its content
+ */
   public static void requireOnlyRoot(Path path, String what, String advice) throws IOException {
     Optional<String> flaw = flaw(path);
     if (flaw.isPresent()) {
@@ -71,12 +74,14 @@ public final class RootPaths {
     }
   }
 
-  /** Throws {@link UntrustedPathException} if another user can redirect the path. */
+  /** Checks the directories and links of a path.
+ * @throws UntrustedPathException if another user can redirect the path */
   public static void requireSafeLocation(Path path) throws IOException {
     require(path, Demand.LOCATION);
   }
 
-  /** The same, and also if another user can write the file. For settings and logins. */
+  /** Checks the location and the permissions of a file, such as settings or a login.
+ * @throws UntrustedPathException if another user can redirect the path or write the file */
   public static void requireSafeContent(Path file) throws IOException {
     require(file, Demand.CONTENT);
   }
@@ -106,13 +111,14 @@ public final class RootPaths {
     try {
       return walk(path.toAbsolutePath(), demand, 0).map(Exposure::cause);
     } catch (NoSuchFileException e) {
-      // Java creates missing/../name as if the first two parts were absent.
+      // Check the normalized path too, because Java creates "missing/../name" as "name".
       Path normal = path.toAbsolutePath().normalize();
       return normal.equals(path.toAbsolutePath()) ? Optional.empty() : flaw(normal, demand);
     }
   }
 
-  /** Throws {@link NoSuchFileException} for a missing name, which may be a link a moment later. */
+  /** Finds the first part of the path that another user can change.
+ * @throws NoSuchFileException for a missing part, because it may be a link a moment later */
   static Optional<Exposure> exposure(Path path) throws IOException {
     try {
       return walk(path.toAbsolutePath(), Demand.LOCATION, 0);
@@ -169,7 +175,7 @@ public final class RootPaths {
           (boolean) fact.apply("isSymbolicLink"));
     }
 
-    /** Such a link leads to a file that is open already, whatever its text says. */
+    /** Whether this is a link in {@code /proc/PID/fd}. It leads to an open file, regardless of the target that it shows. */
     boolean isDescriptor() {
       return path.toString().matches("/proc/\\d+/fd/\\d+");
     }

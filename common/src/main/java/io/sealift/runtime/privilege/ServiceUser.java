@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 public record ServiceUser(ActingUser user) {
   public static final String NAME = "sealift";
 
-  /** Kafka's files are the deepest. The limit keeps the user from making the walk endless. */
+  /** The depth limit of {@link #giveAll}. It is enough for Kafka's files, and keeps the service user from making the walk endless. */
   private static final int MAX_DEPTH = 4;
 
-  /** Empty unless root has started this process, and the package has created the user. */
+  /** Looks up the service user. Empty unless root has started this process, and the package has created the user. */
   public static Optional<ServiceUser> find() throws IOException {
     if (!ActingUser.startedAsRoot()) {
       return Optional.empty();
@@ -86,7 +86,7 @@ public record ServiceUser(ActingUser user) {
       }
       names.forEach(name -> giveAll(path.resolve(name), depth + 1));
     } catch (IOException e) {
-      // It is missing or read-only, or a running service has just replaced it.
+      // Skip the file: it is missing or read-only, or a running service has just replaced it.
     }
   }
 

@@ -3,7 +3,7 @@ package io.sealift.runtime.schedule;
 import java.time.Duration;
 
 /**
- * The pauses between tries, for each kind of retry. Each pause is twice as long as the one before,
+ * Exponential backoff, for each kind of retry. Each pause is twice as long as the one before,
  * up to a limit. {@link Retries} waits for them.
  */
 public enum Backoff {

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.Lock;
 public final class Interrupts {
   private Interrupts() {}
 
-  /** Returns the failure for an agent's thread, and keeps the thread interrupted. */
+  /** Converts an interrupt into an {@code AGENT_STOPPING} failure, and restores the thread's interrupt flag. */
   public static FailureException agentStopping(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new FailureException(FailureCode.AGENT_STOPPING, "the agent stops", cause);
@@ -23,7 +23,9 @@ public final class Interrupts {
     boolean await(long millis) throws InterruptedException;
   }
 
-  /** Waits for the event, and checks the signal meanwhile. */
+  /** Waits for the event, and checks the signal meanwhile. 
+ * @throws FailureException with the stop signal's code, or with {@code AGENT_STOPPING} after an interrupt
+ */
   public static void await(Event event, StopSignal stop) throws FailureException {
     try {
       while (!event.await(StopSignal.CHECK_MILLIS)) {
@@ -34,7 +36,9 @@ public final class Interrupts {
     }
   }
 
-  /** Takes the lock, which the caller must release. */
+  /** Takes the lock, which the caller must release. 
+ * @throws FailureException with the stop signal's code, or with {@code AGENT_STOPPING} after an interrupt
+ */
   public static void lock(Lock lock, StopSignal stop) throws FailureException {
     await(millis -> lock.tryLock(millis, TimeUnit.MILLISECONDS), stop);
   }

@@ -10,12 +10,12 @@ public final class Retries {
   private final long startNanos = System.nanoTime();
   private int tries = 1;
 
-  /** Has no deadline. */
+  /** Starts a retry loop without a deadline. */
   public Retries(Backoff backoff) {
     this(backoff, Duration.ofNanos(Long.MAX_VALUE));
   }
 
-  /** The timeout starts now. */
+  /** Starts a retry loop with a timeout that counts from now. */
   public Retries(Backoff backoff, Duration timeout) {
     this.backoff = backoff;
     this.timeoutNanos = timeout.toNanos();

@@ -29,7 +29,7 @@ public final class Schedule implements AutoCloseable {
             });
   }
 
-  /** Does the work after {@code first}, and then again this long after each end. */
+  /** Runs the work after the delay {@code first}, and then with a pause of {@code interval} between runs. */
   public void repeat(Duration first, Duration interval, Work work) {
     ScheduledFuture<?> unused =
         executor.scheduleWithFixedDelay(

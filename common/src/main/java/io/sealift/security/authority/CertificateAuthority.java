@@ -110,13 +110,8 @@ public record CertificateAuthority(TlsCertificate self) {
       PublicKey key =
           KeyFactory.getInstance("EC")
               .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
-      return Optional.of(key)
-          .filter(
-              found ->
-                  SECObjectIdentifiers.secp256r1.equals(
-                      SubjectPublicKeyInfo.getInstance(found.getEncoded())
-                          .getAlgorithm()
-                          .getParameters()));
+      boolean isP256 = SECObjectIdentifiers.secp256r1.equals(SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm().getParameters());
+return isP256 ? Optional.of(key) : Optional.empty();
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -29,7 +29,7 @@ public final class CertificateDirectory {
   /** The authority's name in options and directories. */
   public static final String AUTHORITY = "ca";
 
-  /** RFC 5280's value for no expiry. An end by the clock could be over before it is corrected. */
+  /** RFC 5280's value for no expiry. An expiry that was computed from a wrong clock could be in the past once the clock is corrected. */
   private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
@@ -98,7 +98,7 @@ public final class CertificateDirectory {
     issue(role, name, hosts);
   }
 
-  /** The same for a role in any directory. */
+  /** Creates a new key and certificate, and writes them into the role's directory. */
   public void issue(RoleCertificate role, String commonName, Set<String> hosts) throws IOException {
     role.write(authority().issue(commonName, hosts, now, valid));
   }
@@ -135,7 +135,7 @@ public final class CertificateDirectory {
             Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key"))));
   }
 
-  /** Whether the certificate comes from the authority that signs. An old one may be stolen. */
+  /** Whether the current authority has signed the certificate. Replaced authorities do not count, because their keys may be stolen. */
   public boolean hasIssued(X509Certificate certificate) throws IOException {
     return TlsCertificate.isSignedBy(certificate, authorities().subList(0, 1));
   }

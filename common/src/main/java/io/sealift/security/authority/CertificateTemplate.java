@@ -30,8 +30,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /** Builds a certificate. New keys use the curve P-256. */
 final class CertificateTemplate {
   /**
-   * The start of every certificate. A start by the clock would make a certificate useless for as
-   * long as that clock was ahead.
+   * The {@code notBefore} of every certificate. If it came from a clock that is ahead, other machines would refuse the certificate as not yet valid.
    */
   private static final Instant START = Instant.EPOCH;
 

@@ -31,7 +31,7 @@ public record JoinToken(String authority, String secret) {
     return new JoinToken(pin(authority), BASE64.encodeToString(secret));
   }
 
-  /** Empty if the text has another form. */
+  /** Parses a token. Empty if the text has another form. */
   public static Optional<JoinToken> parse(String text) {
     Matcher parts = FORM.matcher(text.strip());
     return parts.matches()

@@ -27,15 +27,15 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
   private static final String DAMAGED =
       "is incomplete or has a wrong character; copy the whole line again";
 
-  /** Also finds a damaged one, because it may still have the secret. */
+  /** Whether the text contains a login. A damaged login counts too, because it may still contain the secret. */
   public static boolean occursIn(String text) {
     return ANY_VERSION.matcher(text).find();
   }
 
   /**
-   * Ignores white space, because mail programs break long lines.
+   * Parses a login. Ignores white space, because mail programs break long lines.
    *
-   * @throws IOException with words that follow the name of the text's source, and never quote it
+   * @throws IOException if the text is no login, is damaged, or is from a newer release. The message is meant to follow the name of the text's source, and never quotes the text
    */
   public static LoginString parse(String text) throws IOException {
     String word = text.replaceAll("\\s", "");

@@ -81,7 +81,7 @@ public record RoleCertificate(Path directory) {
     if (!isRenewedBy(renewed)) {
       return false;
     }
-    // The roles of a trial share a process, which cannot lock a file twice.
+    // Several roles may run in one JVM, which cannot lock a file twice, so threads also need a monitor.
     synchronized (RoleCertificate.class) {
       try (FileChannel channel =
               FileChannel.open(
@@ -104,7 +104,7 @@ public record RoleCertificate(Path directory) {
         && TlsCertificate.isSignedBy(renewed, authorities());
   }
 
-  /** Writes Kafka's file last: a process that waits for this file then finds the others. */
+  /** Writes the key and the certificate. Kafka's file comes last: a process that waits for this file then finds the others. */
   public void write(TlsCertificate issued) throws IOException {
     Directories.create(directory);
     String certificate = Pem.of(issued.chain());

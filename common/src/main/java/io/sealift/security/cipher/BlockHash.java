@@ -19,7 +19,7 @@ public final class BlockHash {
   private static final boolean IS_NATIVE =
       CryptoServicesRegistrar.hasEnabledService(NativeServices.SHA2);
 
-  /** Many calls make the JIT compile the JDK's loop over a whole piece, with its instructions. */
+  /** The JDK hashes a block in pieces of this size, because many small calls make the JIT switch to its SHA intrinsics sooner. */
   static final int PIECE_BYTES = 512;
 
   private BlockHash() {}

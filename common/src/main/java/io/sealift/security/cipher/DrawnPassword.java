@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * A password of 32 random bytes that this process has drawn. It cannot be guessed, so a {@link
+ * A password of 32 random bytes that this process has generated. It cannot be guessed, so a {@link
  * PasswordSeal} does not stretch it.
  *
  * <p>No text can be turned into this type, because a password that looks random may still be one

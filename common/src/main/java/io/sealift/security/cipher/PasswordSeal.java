@@ -64,7 +64,7 @@ public final class PasswordSeal {
     return draw(password, ITERATIONS, random);
   }
 
-  /** The same for a password that a person chose, which needs more iterations. */
+  /** Creates a seal with a new salt and this number of PBKDF2 iterations. */
   static PasswordSeal draw(String password, int iterations, SecureRandom random) {
     byte[] salt = new byte[SALT_LENGTH];
     random.nextBytes(salt);
@@ -90,8 +90,7 @@ public final class PasswordSeal {
   }
 
   /**
-   * Whether the bytes have a later version. If they open as this version, only the number is
-   * damaged.
+   * Whether a newer format version has sealed the bytes. False if they decrypt as the current version, because then only the version field is damaged.
    */
   public static boolean isNewer(byte[] sealed, List<String> passwords) {
     int version = sealed.length < OVERHEAD ? 0 : ByteBuffer.wrap(sealed).getInt();

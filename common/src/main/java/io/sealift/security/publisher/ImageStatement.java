@@ -40,7 +40,7 @@ public record ImageStatement(AccountId owner, String name, int version, Build bu
   }
 
   /**
-   * The values come from the head office, which must not be able to hide a second statement in one.
+   * URL-encodes a value, so that a hostile head office cannot inject further fields or a second statement.
    */
   private static String word(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A public SSH key that somebody trusts.
+ * A public SSH key that a host or a replication rule trusts.
  *
  * @param fingerprint as {@code ssh-keygen -l} prints it: {@code SHA256:} and 43 characters
  * @param key its type and its base64, as {@code ssh-ed25519 AAAA…}
@@ -17,8 +17,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
   private static final int MAX_NAME = 100;
 
   /**
-   * The words before the key, its type, the key, and its comment. Each key begins with a short
-   * length.
+   * Matches a key's line: the principal, the type, the key and the comment. A key begins with a small length field, which is {@code AAAA} in base64.
    */
   private static final Pattern LINE =
       Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");
@@ -26,7 +25,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
   /**
    * Reads a line of a {@code .pub} file, or of a file of allowed signers.
    *
-   * @throws IllegalArgumentException with the end of a sentence that begins with the line's place.
+   * @throws IllegalArgumentException if the line has options, or no usable key. The message is meant to follow the line's location.
    *     It never quotes the line, which may be part of a private key
    */
   public static PublisherKey parse(String line) {
@@ -52,7 +51,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
     return new PublisherKey(
         SshKeys.fingerprint(key),
         new SshFields(key).nextText() + " " + parts.group(3),
-        Optional.of(name).filter(text -> !text.isEmpty()));
+        name.isEmpty() ? Optional.empty() : Optional.of(name));
   }
 
   /** Returns the key as the line of a {@code .pub} file. */

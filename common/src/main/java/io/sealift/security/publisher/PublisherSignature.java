@@ -17,10 +17,10 @@ import java.util.Optional;
  * @param value base64, in one line
  */
 public record PublisherSignature(String signer, String text, String value) {
-  /** Keeps a signature of a Git commit or of a file from counting as one of an image. */
+  /** The SSH signature namespace. It keeps a signature of a Git commit or of a file from counting as one of an image. */
   public static final String NAMESPACE = "sealift";
 
-  /** Enough for RSA with 8192 bits. */
+  /** The longest signature or key line. It is enough for RSA with 8192 bits. */
   public static final int MAX_CHARACTERS = 3_200;
 
   private static final String BEGIN = "-----BEGIN SSH SIGNATURE-----";
@@ -80,7 +80,7 @@ public record PublisherSignature(String signer, String text, String value) {
     return ByteBuffer.allocate(MAGIC.length + fields.length).put(MAGIC).put(fields).array();
   }
 
-  /** Like {@link #verify}, but a malformed signature is only a wrong one. */
+  /** Like {@link #verify}, but returns empty for a malformed signature instead of throwing. */
   public static Optional<PublisherSignature> ifValid(ImageStatement statement, String given) {
     try {
       return verify(statement, given);
@@ -89,7 +89,7 @@ public record PublisherSignature(String signer, String text, String value) {
     }
   }
 
-  /** Whether it was checked for this statement. */
+  /** Whether this signature was checked for this statement. */
   public boolean isOf(ImageStatement statement) {
     return text.equals(statement.text());
   }

@@ -15,7 +15,7 @@ final class SshFields {
     this.bytes = ByteBuffer.wrap(bytes);
   }
 
-  /** Returns each field after its length. */
+  /** Concatenates the fields, each with its length as a prefix. */
   static byte[] join(byte[]... fields) {
     ByteBuffer all =
         ByteBuffer.allocate(

@@ -29,7 +29,8 @@ final class TokenFormat {
 
   /** Returns one group for each field, and then one for the signature. */
   Optional<Matcher> parse(String text) {
-    return Optional.of(form.matcher(text)).filter(Matcher::matches);
+    Matcher parts = form.matcher(text);
+return parts.matches() ? Optional.of(parts) : Optional.empty();
   }
 
   static Instant time(String field) {

@@ -34,7 +34,7 @@ public final class CoordinatorTime {
   }
 
   /**
-   * What a restarted agent continues from.
+   * The saved estimate of the coordinators' time, from which a restarted agent continues.
    *
    * @param heardAt the time of the last announcement
    * @param now that time, plus the time that the agent has run since
@@ -84,13 +84,13 @@ public final class CoordinatorTime {
     return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
   }
 
-  /** Returns the time for the start of a period that must not end early. */
+  /** Returns the later of the coordinators' time and the confirmed time. Use it to start a period that must not end early. */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
   }
 
   /**
-   * Returns a time that has certainly come, for actions that cannot be undone: the earliest of this
+   * Returns a lower bound of the current time, for actions that cannot be undone: the earliest of this
    * machine's, the coordinators' and the confirmed time. Before the first announcement, returns the
    * epoch.
    */

@@ -9,7 +9,7 @@ public final class TicketRefusedException extends Exception {
     super(reason);
   }
 
-  /** For a ticket with a valid signature. */
+  /** Refuses a correctly signed ticket that needs a newer release. */
   TicketRefusedException(NewerReleaseException newer) {
     super("ticket " + newer.getMessage(), newer);
   }

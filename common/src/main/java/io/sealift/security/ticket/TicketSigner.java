@@ -19,7 +19,7 @@ import java.util.Optional;
  * signature covers {@code keyId.payload}. Safe for use by many threads.
  */
 public final class TicketSigner {
-  /** Enough for the targets that 30 regions copy at once. Each entry takes about 1 KiB. */
+  /** The size of the cache of signed tickets: enough for the targets that 30 regions copy at once. Each entry takes about 1 KiB. */
   private static final int MAX_KEPT = 32_768;
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
@@ -53,7 +53,7 @@ public final class TicketSigner {
     this.keyPair = Ed25519.newKeyPair();
     this.keyId = Ed25519.nameOf(keyPair.getPublic());
     this.clock = clock;
-    // The first signature takes half a second. A standby must not need that after a takeover.
+    // Warm up: the first signature takes half a second, which must not delay a standby's takeover.
     byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
   }
 

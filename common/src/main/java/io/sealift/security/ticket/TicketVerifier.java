@@ -25,10 +25,10 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TicketVerifier {
   private static final int MAX_TICKET_CHARACTERS = 8192;
 
-  /** No coordinator signs a ticket that is valid for longer, but an attacker might. */
+  /** The longest validity that is accepted. No coordinator signs a ticket that is valid for longer, but an attacker might. */
   public static final Duration MOST_VALIDITY = Duration.ofHours(1);
 
-  /** Later times are refused: calculations with them could overflow. A clock may start at 1970. */
+  /** The largest accepted offset of a coordinator's clock. It prevents overflows, and still allows a clock that starts at 1970. */
   private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
 
   /** A signer's key, and how far its clock is ahead of this machine's clock. */
@@ -101,7 +101,7 @@ public final class TicketVerifier {
    * Verifies a ticket and returns its content. The caller must still compare region, snapshot and
    * segment with the request.
    *
-   * @throws TicketRefusedException if the ticket was not signed by a trusted key, or has expired
+   * @throws TicketRefusedException if the ticket is malformed, was not signed by a trusted key, has expired, or needs a withdrawn right or a newer release
    */
   public TransferTicket verify(String text) throws TicketRefusedException {
     if (text.length() > MAX_TICKET_CHARACTERS) {

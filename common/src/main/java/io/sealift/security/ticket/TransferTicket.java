@@ -67,7 +67,7 @@ public sealed interface TransferTicket {
 
   /** Allows a user to transfer the blocks of one disk. */
   sealed interface OfUser extends TransferTicket {
-    /** The account that requested the ticket. All its transfers share its places at an agent. */
+    /** The account that requested the ticket. All its transfers share its slots at an agent. */
     AccountId account();
 
     SnapshotId snapshotId();

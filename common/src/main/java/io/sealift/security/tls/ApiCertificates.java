@@ -28,7 +28,7 @@ public final class ApiCertificates extends X509ExtendedKeyManager {
   private final Supplier<TlsCertificate> configured;
   private final Supplier<TlsCertificate> ofCluster;
 
-  /** By alias. Java asks for the key and the chain in two steps, and a renewal may come between. */
+  /** The chosen certificates by alias. Java asks for the key and the chain in two steps, and a renewal may come between. */
   private final Map<String, TlsCertificate> chosen = new ConcurrentHashMap<>();
 
   public ApiCertificates(Supplier<TlsCertificate> configured, Supplier<TlsCertificate> ofCluster) {
@@ -36,7 +36,7 @@ public final class ApiCertificates extends X509ExtendedKeyManager {
     this.ofCluster = ofCluster;
   }
 
-  /** For a port whose clients all know the cluster's authority. */
+  /** Returns a key manager that shows only the cluster's certificate, for a port where all clients trust the cluster's authority. */
   public ApiCertificates withoutPublic() {
     return new ApiCertificates(this::own, this::own);
   }
@@ -52,9 +52,9 @@ public final class ApiCertificates extends X509ExtendedKeyManager {
     return ClusterSockets.authorityName(shown.certificate());
   }
 
-  /** Must get each new engine before its handshake. */
+  /** Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each new engine before its handshake. */
   public void prepare(SSLEngine engine) {
-    // No selector, because TLS 1.2 would call it only after the choice of the certificate.
+    // A fixed list instead of an ALPN selector, because TLS 1.2 would call it only after the choice of the certificate.
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setApplicationProtocols(
         Stream.concat(authorityOf(own()).stream(), Stream.of("http/1.1", "http/1.0"))
@@ -89,7 +89,7 @@ public final class ApiCertificates extends X509ExtendedKeyManager {
             || hosts.stream()
                 .anyMatch(host -> host.equalsIgnoreCase(name) || host.equalsIgnoreCase(wildcard));
       }
-      // Clients do not send an IP address, and Java sends no name without a dot.
+      // Without SNI, the client has used an IP address or, in Java, a name without a dot.
       return hosts.stream().anyMatch(host -> host.matches("[0-9.]+|[^.]+"));
     } catch (IOException e) {
       return false;

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** The PEM files of a certificate and its key. They may be replaced at any time. */
 public record CertificateFiles(Path certificate, Path key) {
-  /** No certificate has expired at this time. For agents, which start with any clock. */
+  /** Pass this as the current time to skip the expiry check. Agents do so, because they must start with a wrong clock too. */
   public static final Instant IGNORE_EXPIRY = Instant.MIN;
 
   /**

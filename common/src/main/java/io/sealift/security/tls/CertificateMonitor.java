@@ -67,7 +67,8 @@ public final class CertificateMonitor implements AutoCloseable {
 
   /** Why the files could not be used at the last check. */
   public Optional<String> problem() {
-    return Optional.of(problem).filter(reason -> !reason.isEmpty());
+    String reason = problem;
+return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
   }
 
   public Instant expiresAt() {

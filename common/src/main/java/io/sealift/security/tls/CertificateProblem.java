@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class CertificateProblem {
   private CertificateProblem() {}
 
-  /** Returns the reason among the causes, if it is neither a wrong name nor a wrong authority. */
+  /** Describes a TLS error that the certificate's dates or an unreadable trust store have caused. Empty for other errors, such as a wrong name or authority. */
   public static Optional<String> of(Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateExpiredException) {

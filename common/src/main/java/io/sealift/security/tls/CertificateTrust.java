@@ -12,7 +12,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Accepts or refuses the other side by its own certificate. Ignores names and authorities. */
 public final class CertificateTrust extends X509ExtendedTrustManager {
-  /** Decides about one certificate. */
+  /** Accepts a peer's certificate, or rejects it with an exception. */
   @FunctionalInterface
   public interface Check {
     void require(X509Certificate certificate) throws CertificateException;

@@ -31,7 +31,7 @@ public final class ClusterSockets extends SSLSocketFactory {
     }
   }
 
-  /** The name of the certificate's issuer, if that is a cluster's authority. It proves nothing. */
+  /** The name of the certificate's issuer, if that is a cluster's authority. The signature is not checked. */
   public static Optional<String> authorityName(X509Certificate certificate) {
     String issuer = certificate.getIssuerX500Principal().getName();
     return issuer.startsWith("CN=" + AUTHORITY_PREFIX)

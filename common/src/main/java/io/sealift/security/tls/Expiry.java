@@ -27,7 +27,8 @@ public final class Expiry {
     return (end.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(end);
   }
 
-  /** Refuses the certificate of a file if it has expired, and says how to get a new one. */
+  /** Checks the expiry of the certificate in a file.
+ * @throws IOException if it has expired; the message says how to get a new one */
   public static void requireValid(Path file, Instant end, Instant now) throws IOException {
     if (!end.isAfter(now)) {
       throw new IOException("%s: %s; %s".formatted(file, words(end, now), REMEDY));

@@ -32,7 +32,7 @@ public final class LibraryTrust extends Provider {
         });
   }
 
-  /** Affects the whole process, and can be repeated. Too slow for the start of each command. */
+  /** Makes the system's trust store the default of the whole process. Idempotent, but too slow for the start of each command. */
   public static synchronized void install() {
     if (Security.insertProviderAt(new LibraryTrust(), 1) > 0) {
       SSLContext.setDefault(MachineTrust.ofProcess().context());

@@ -21,8 +21,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * The authorities of this machine, as OpenSSL and curl find them: one file, and the files with
- * hashed names in a directory. They count for all servers outside the cluster, and never for its
- * own. Java's list of authorities counts nowhere. Each new TLS session reads the files again, so a
+ * hashed names in a directory. They are trusted for all servers outside the cluster, and never for the cluster's own. Java's {@code cacerts} is never used. Each new TLS session reads the files again, so a
  * running service notices a change.
  *
  * @param root the root of the file system, for the distributions' paths
@@ -31,7 +30,7 @@ public record MachineTrust(Map<String, String> environment, Path root) {
   private static final String FILE = "SSL_CERT_FILE";
   private static final String DIRECTORY = "SSL_CERT_DIR";
 
-  /** Only the first that exists counts, because another one may be a forgotten copy. */
+  /** The CA bundles of the Linux distributions. Only the first that exists is used, because another one may be a forgotten copy. */
   private static final List<String> BUNDLES =
       List.of(
           "etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", // RHEL, Fedora
@@ -68,7 +67,7 @@ public record MachineTrust(Map<String, String> environment, Path root) {
       return authorities();
     } catch (IOException e) {
       if (ClusterSockets.authorityName(chain.get(0)).isPresent()) {
-        // No package has a cluster's authority, so the client's usual advice is the right one.
+        // Installing ca-certificates would not help with a cluster's own authority, so let the client report an untrusted certificate.
         return List.of();
       }
       throw e;
@@ -102,7 +101,7 @@ public record MachineTrust(Map<String, String> environment, Path root) {
     return all.stream().distinct().toList();
   }
 
-  /** Finds the usual answer quickly. To parse all authorities would slow down short commands. */
+  /** The fast path: parses only the authorities that the chain names as issuers, because parsing all would slow down short commands. */
   private List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
     List<String> names =
         chain.stream().map(each -> text(each.getIssuerX500Principal().getEncoded())).toList();
@@ -148,7 +147,7 @@ public record MachineTrust(Map<String, String> environment, Path root) {
                       .generateCertificate(new ByteArrayInputStream(encoded)));
         }
       } catch (CertificateException | IllegalArgumentException e) {
-        // Java is stricter than OpenSSL. One odd certificate must not cost all others.
+        // Skip a certificate that Java, which is stricter than OpenSSL, cannot parse. The others stay usable.
       }
     }
     return found;

@@ -27,7 +27,8 @@ public final class OwnCertificate {
     return new OwnCertificate(file, first);
   }
 
-  /** For an optional file. */
+  /** Reads the certificate, if a file is configured.
+ * @throws IOException if the file has no certificate, or an expired one */
   public static Optional<OwnCertificate> open(Optional<Path> file, Instant now) throws IOException {
     return file.isPresent() ? Optional.of(open(file.get(), now)) : Optional.empty();
   }

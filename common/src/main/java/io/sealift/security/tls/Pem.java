@@ -96,8 +96,9 @@ public final class Pem {
   /**
    * Reads the certificates in a text.
    *
-   * @param source names the text in messages
-   */
+   * @param source names the text in messages 
+ * @throws IOException if the text has no certificate, or a malformed one
+ */
   public static List<X509Certificate> certificates(String source, String text) throws IOException {
     List<X509Certificate> certificates = fromDer(source, blocks(text));
     if (certificates.isEmpty()) {
@@ -106,7 +107,9 @@ public final class Pem {
     return certificates;
   }
 
-  /** Reads the result of {@link #toDer}, or blocks of PEM. There may be none. */
+  /** Reads the result of {@link #toDer}, or blocks of PEM. There may be none. 
+ * @throws IOException if the bytes are not X.509 certificates
+ */
   public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -155,7 +158,7 @@ public final class Pem {
     throw noKey(file);
   }
 
-  /** Java reads only PKCS#8. Programs such as acme.sh and lego write OpenSSL's older formats. */
+  /** Converts a key to PKCS#8, the only format that Java reads. Programs such as acme.sh and lego write OpenSSL's older formats. */
   private static byte[] pkcs8(String kind, byte[] content) {
     if (kind.isEmpty()) {
       return content;

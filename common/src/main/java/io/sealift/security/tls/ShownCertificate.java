@@ -29,7 +29,7 @@ public final class ShownCertificate {
     try (Dialed dialed =
         Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
       X509Certificate shown = dialed.certificate();
-      // Ends TLS in order, so that the server logs no failure.
+      // Closes TLS cleanly, so that the server logs no failure.
       dialed.socket().close();
       return shown;
     }

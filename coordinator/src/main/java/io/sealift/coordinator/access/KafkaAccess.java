@@ -5,13 +5,12 @@ import io.sealift.model.AccountId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The topics and access rules of regions and producers. Each call can be repeated. Thread-safe. */
+/** Manages the Kafka topics and ACLs of regions and producers. Calls are idempotent. Thread-safe. */
 public interface KafkaAccess {
-  int lowestGeneration();
+  /** The lowest generation that a region may get now. It is part of the region's Kafka user. */
+int lowestGeneration();
 
-  /**
-   * Creates the topics and rules before the journal has the region. Fails with a {@link
-   * RefusedException}.
+  /** Creates a region's topics and ACLs, before the region is written to the journal. Fails with a {@code RefusedException}: {@code CONFLICT} if the coordinator may not create topics, or {@code UNAVAILABLE} if Kafka fails.
    */
   CompletionStage<Void> create(Region region);
 
@@ -21,16 +20,14 @@ public interface KafkaAccess {
    */
   CompletionStage<Void> updateAccess();
 
-  /**
-   * Deletes the rules and topics after the journal has the removal.
-   *
+  /** Deletes a region's ACLs and topics, after its removal was written to the journal.
    * @return the command that an operator must run, if the coordinator has no right to do this
    */
   CompletionStage<Optional<String>> delete(Region region);
 
   /**
    * Creates an account's topic before the journal has its first producer, because the engine writes
-   * there from then on. Fails with a {@link RefusedException}.
+   * there from then on. Refuses with {@code CONFLICT} if the coordinator may not change ACLs, or with {@code UNAVAILABLE} if Kafka fails.
    */
   CompletionStage<Void> createTopic(AccountId account);
 }

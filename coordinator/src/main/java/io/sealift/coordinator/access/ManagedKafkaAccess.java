@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes Kafka for requests, and also follows the journal. So a region or a producer loses its
+ * Changes topics and ACLs on request, and also reconciles them with the journal periodically. So a region or a producer loses its
  * access even if the coordinator of the request has died. All changes run on one thread.
  */
 public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
@@ -60,7 +60,8 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
   private Wanted applied = new Wanted(List.of(), Map.of());
 
   /**
-   * @param users of the regions that are neither removed nor suspended
+   * The access that the journal asks for.
+ * @param users the Kafka users of the regions that are neither removed nor suspended
    */
   private record Wanted(List<Region> regions, Map<RegionId, String> users) {}
 
@@ -157,7 +158,7 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
   }
 
   private void applyToRegions() throws IOException, InterruptedException {
-    // A region that the view lacks would lose its access.
+    // Change nothing while the view is incomplete, or a missing region would lose its access.
     Wanted wanted = view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
     if (wanted.equals(applied)) {
       return;
@@ -168,7 +169,7 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
       }
     }
     for (Region before : applied.regions()) {
-      // So a restore gives a replaced machine no access again.
+      // Record a replaced Kafka user as removed, so that a restore does not readmit it.
       if (wanted.regions().stream().noneMatch(now -> now.principal().equals(before.principal()))) {
         removals.add(before);
       }
@@ -261,8 +262,7 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
         () -> {
           apply();
           if (admin.isEmpty()) {
-            return Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
-                .filter(command -> own.hasTls());
+            return own.hasTls() ? Optional.of("%s --remove %s".formatted(initKafka(), region.region())) : Optional.empty();
           }
           Thread.sleep(UNREAD.toMillis());
           if (!view.regions().contains(region.region())) {

@@ -15,13 +15,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Keeps Kafka's rules for producers equal to their access keys. Kafka checks the rules at each
+ * Reconciles the producers' ACLs with their access keys. Kafka checks the rules at each
  * request, so a certificate needs no revocation list. Used by one thread at a time.
  */
 final class ProducerAccess {
-  /**
-   * A deleted topic stops the engine until it is created again, so Kafka is also checked without a
-   * change.
+  /** How often topics and ACLs are provisioned even without a change, because a deleted topic stops the engine until it exists again.
    */
   private static final Duration RECHECK = Duration.ofSeconds(30);
 
@@ -46,7 +44,7 @@ final class ProducerAccess {
             && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
     if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
       applied = Optional.empty();
-      // This includes the keys that a restore or a rebuild has forgotten.
+      // Also revokes the users of access keys that a restore or a rebuild has dropped.
       admin.revoke(wanted::excludes);
       admin.provision(wanted, replicas);
       applied = Optional.of(wanted);
@@ -54,7 +52,7 @@ final class ProducerAccess {
     }
   }
 
-  /** A restore disables all keys until it is confirmed, so it needs no rule here. */
+  /** Returns the producers with an enabled, unexpired key. An unconfirmed restore needs no special case, because it disables all keys. */
   static Producers wanted(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();
     for (AccountId account : state.accessKeys().withProducers()) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The removals that this coordinator has seen, as one empty file each. They outlast the journal, so
+ * The region removals that this coordinator has seen, as one empty file each. They outlast the journal, so
  * the restore of an older backup does not undo them. Coordinators may share the directory.
  */
 public record RemovedRegions(Path directory) {

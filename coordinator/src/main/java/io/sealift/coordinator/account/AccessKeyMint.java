@@ -18,12 +18,12 @@ public record AccessKeyMint(SecretSealer sealer, IdSource ids) {
     return sealed(AccessKey.random(ids));
   }
 
-  /** For a machine that joins, which draws the secret itself. */
+  /** Creates an access key with a given secret, which a joining machine has generated itself. */
   public Minted mint(String secret) {
     return sealed(new AccessKey(AccessKey.random(ids).id(), secret));
   }
 
-  /** Compares in constant time. */
+  /** Whether the stored key has this secret. Compares in constant time. */
   public boolean hasSecret(Account.StoredAccessKey key, String secret) {
     return sealer
         .unseal(key.id(), key.sealedSecret())

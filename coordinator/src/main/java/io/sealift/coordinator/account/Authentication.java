@@ -12,8 +12,7 @@ public record Authentication(Identity identity, Optional<Signed> signed) {
   /** The access key, the nonce and the date of a signature. */
   public record Signed(String accessKeyId, String nonce, Instant date) {}
 
-  // Such a caller counts as not having signed, because a token or session must not create tokens
-  // that outlive it.
+  // The caller of a token or session counts as unsigned, so that it cannot create tokens that outlive its own.
   static Authentication reusable(Identity owner) {
     return new Authentication(owner.unsigned(), Optional.empty());
   }

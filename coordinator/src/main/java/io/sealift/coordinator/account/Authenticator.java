@@ -83,7 +83,7 @@ public final class Authenticator {
    * Checks a request's head. The caller must leave out headers that were sent more than once.
    *
    * @param alsoSigned the headers that must be signed in addition to the usual ones
-   * @throws RefusedException if the request is not authentic, is too old, or was sent before
+ * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY}, {@code SUSPENDED_ACCESS_KEY}, {@code OUT_OF_TIME}, {@code NONCE_USED} for a replay, or {@code TOO_MANY_REQUESTS} if the nonce cache is full
    */
   public Authentication authenticate(SignedRequest head, Set<String> alsoSigned, Instant now) {
     Authorization authorization;
@@ -112,7 +112,7 @@ public final class Authenticator {
    * Checks a signature that was sent as a request parameter.
    *
    * @param stringsToSign the texts that may have been signed; one match is enough
-   * @throws RefusedException if the request is not authentic, is too old, or was sent before
+ * @throws RefusedException with the reasons of {@link #authenticate(SignedRequest, Set, Instant)}
    */
   public Authentication authenticate(
       Signed signed, Set<String> stringsToSign, String signature, Instant now) {
@@ -124,7 +124,9 @@ public final class Authenticator {
     return judge(credential, matches, signed, now);
   }
 
-  /** Refuses all requests while the view may contain deleted access keys and images. */
+  /** Refuses all requests while the view may contain deleted access keys and images. 
+ * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
+ */
   public void requireCurrent() {
     Optional<String> problem = view.outdated();
     if (problem.isPresent()) {
@@ -149,7 +151,7 @@ public final class Authenticator {
   }
 
   /**
-   * Fails if another coordinator has accepted the request. A request with an effect waits for the
+   * Checks for a replay across the cluster: fails with {@code NONCE_USED} if another coordinator has accepted the request. A request with an effect waits for the
    * log, where the first claim wins. A request without effect does not wait: the log only announces
    * its nonce to the other coordinators.
    */
@@ -185,13 +187,15 @@ public final class Authenticator {
     }
   }
 
-  /** Refuses an authentic caller whose key has expired, or does not allow the action. */
+  /** Checks that an authenticated caller may perform the action, and records the key's use.
+ * @throws RefusedException with {@code EXPIRED_ACCESS_KEY} or {@code OUT_OF_SCOPE} */
   public void authorize(Identity caller, String action, Instant now) {
     lastUses.used(caller, now);
     Permissions.requireAction(caller, action, now);
   }
 
-  /** Refuses a caller whose scope does not have the objects that these path parameters name. */
+  /** Checks that the caller's scope covers the objects that these path parameters name.
+ * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope */
   public void authorize(Identity caller, Map<String, String> path) {
     if (caller.scope().isPresent()) {
       view.visit(state -> Permissions.requireObjects(state, caller, path));

@@ -77,7 +77,7 @@ public record CoordinatorFiles(Path directory) {
     return Files.readString(path);
   }
 
-  /** The last checks and log of each site. No backup has them. */
+  /** The directory with each site's last doctor results and log. It is not backed up. */
   public Path diagnoses() {
     return directory.resolve("diagnoses");
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * The authenticated caller.
  *
- * @param role that of the account. With a scope, a viewer's for pull, or else an operator's
+ * @param role the account's role. A scope lowers it to viewer for pull, and otherwise to at most operator
  * @param accessKeyId the key that signed the request, or that its token or session belongs to
  * @param hasSigned false for a token or a session
  */

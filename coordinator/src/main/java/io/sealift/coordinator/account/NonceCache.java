@@ -65,7 +65,7 @@ public final class NonceCache {
 
   /** Records a nonce that must not be used again before {@code expires}. */
   Answer use(String accessKeyId, String text, Instant expires, Instant now) {
-    // The view has its own lock, so it is read outside this one.
+    // Look up the account before taking this cache's lock, because the view has another lock.
     return use(accountOfKey.apply(accessKeyId), accessKeyId, text, expires, now);
   }
 
@@ -129,7 +129,7 @@ public final class NonceCache {
     return null;
   }
 
-  /** An account gets at most two thirds of the places that others have left. */
+  /** Limits an account to two thirds of the capacity that other accounts leave free. */
   private boolean hasRoom(String account) {
     return counts.values().stream().mapToInt(each -> each.getOrDefault(account, 0)).sum()
         < 2 * places.available();

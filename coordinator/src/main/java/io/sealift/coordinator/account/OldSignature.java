@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-/** Whether the older signature is accepted. It uses SHA-1. */
+/** Whether the API accepts requests with signature version 1, which uses HMAC-SHA1. */
 public enum OldSignature {
   ACCEPTED,
   REFUSED

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
  * have the names of the audit log.
  */
 public final class Permissions {
-  /** Every action here that returns a list must filter it with {@code Identity#covers}. */
+  /** The actions of a {@code pull} key. Those that return lists must filter by {@code Identity#covers}. */
   private static final Set<String> PULL =
       Set.of(
           AccountApi.CREATE_SESSION.toString(),
@@ -82,7 +82,7 @@ public final class Permissions {
           KeyApi.GET_KEY.toString());
 
   /**
-   * The requests of {@code login}, {@code status} and {@code image import}. There is no list of
+   * The actions of a {@code seed} key: those of {@code login}, {@code status} and {@code image import}. There is no list of
    * images, because their digests would let a thief of the key claim to seed them.
    */
   private static final Set<String> SEED =
@@ -100,7 +100,7 @@ public final class Permissions {
           ImageApi.GET_IMAGE.toString());
 
   /**
-   * An administrator may do this for another account. Nothing here reads or imports a disk, gives
+   * The actions that an administrator may perform for another account. None of them reads or imports a disk, gives
    * access to one, or disables a key.
    */
   private static final Set<String> FOR_OWNER =
@@ -118,7 +118,7 @@ public final class Permissions {
           .map(ApiRoute::toString)
           .collect(Collectors.toUnmodifiableSet());
 
-  /** The same holds for all actions below these paths. */
+  /** An administrator may also perform all actions below these paths for another account. */
   private static final Pattern PATHS_FOR_OWNER =
       Pattern.compile("[A-Z]+ /v1/(names|versions|lookup|jobs|operations)(/.*)?");
 
@@ -134,9 +134,7 @@ public final class Permissions {
     return FOR_OWNER.contains(action) || PATHS_FOR_OWNER.matcher(action).matches();
   }
 
-  /**
-   * Returns a remedy so that it works for the caller, or else says who can run it.
-   *
+  /** Adapts a suggested command to the caller, or adds who must be asked to run it.
    * @param owner the account with the objects that the remedy names
    */
   public static Remedy remedyFor(Identity caller, AccountId owner, Remedy remedy) {
@@ -197,7 +195,7 @@ public final class Permissions {
         });
   }
 
-  /** A cancelled import has no image, but its client must still learn how it ended. */
+  /** Whether the job is an import within the caller's scope. This includes a cancelled import, which has no image, because its client must still learn how it ended. */
   private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
     return job.kind() == JobKind.IMPORT
         && job.account().equals(caller.account())
@@ -215,6 +213,9 @@ public final class Permissions {
                             .orElse(true));
   }
 
+/** Checks that the caller's scope includes the region.
+ * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
+ */
   public static void requireRegion(Identity caller, String region) {
     require(
         caller,
@@ -223,7 +224,8 @@ public final class Permissions {
                 || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
   }
 
-  /** The older version must be in the scope, too: an import shows which blocks that version has. */
+  /** Checks that the caller's scope covers an import's region, name and base. The base counts, because an import reveals which blocks the base contains.
+ * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise */
   public static void requireImport(ClusterState state, Identity caller, ImportRequest request) {
     if (caller.scope().isEmpty()) {
       return;
@@ -243,8 +245,9 @@ public final class Permissions {
 
   /**
    * Refuses a new access key that would outlive the caller's. A key with a scope cannot create keys
-   * at all.
-   */
+   * at all. 
+ * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
+ */
   public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
       throw RefusedException.notPermitted(

@@ -64,7 +64,7 @@ public final class RecordAuthenticator implements RequestAuthenticator {
     return identity.account();
   }
 
-  /** A cancel has the rights of its REST endpoint. */
+  /** Checks the key's permissions. A cancel needs the same ones as the REST endpoint that cancels. */
   private void requireRights(
       ClusterState state, Identity identity, Optional<CopyJobId> cancelledJob, Instant now)
       throws MessageFormatException {

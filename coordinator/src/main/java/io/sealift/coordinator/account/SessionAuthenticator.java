@@ -55,17 +55,17 @@ public final class SessionAuthenticator {
 
   /**
    * Checks the access key of a new session by the signature of its token. The check takes equally
-   * long for an unknown key and for a wrong secret.
-   */
+   * long for an unknown key and for a wrong secret. 
+ * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
+ */
   public Authentication signIn(SessionToken claimed) {
     Credential credential = credentials.read(view, claimed.accessKeyId());
     boolean matches = claimed.isSignedWith(credential.secret());
     return Authentication.reusable(credential.require(matches, "accessKeyId"));
   }
 
-  /**
-   * Creates a link for the caller's access key. Refuses tokens and sessions: they would prolong
-   * themselves.
+  /** Creates a one-time sign-in link for the caller's access key.
+ * @throws RefusedException with {@code NOT_PERMITTED} for a token or session, which could otherwise prolong itself
    */
   public SignInLink link(Identity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());
@@ -81,8 +81,9 @@ public final class SessionAuthenticator {
 
   /**
    * Checks a link, and uses it up at this coordinator. {@link Authenticator#admit} must then decide
-   * whether another coordinator was first.
-   */
+   * whether another coordinator was first. 
+ * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
+ */
   public Authentication redeem(String text, Instant now) {
     SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
     Credential credential = credentials.read(view, link.accessKeyId());
@@ -120,7 +121,9 @@ public final class SessionAuthenticator {
     return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
   }
 
-  /** Checks a request by the token in its cookie and by the secret that only the page knows. */
+  /** Checks a request by the token in its cookie and by the secret that only the page knows. 
+ * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
+ */
   public Authentication authenticate(SessionToken token, String pageSecret, Instant now) {
     Authentication authentication = authenticate(token, now);
     if (!token.hasPageSecret(credentials.read(view, token.accessKeyId()).secret(), pageSecret)) {
@@ -130,8 +133,9 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks only the token. The session must have been authenticated before with its page secret.
-   */
+   * Checks only the token. The session must have been authenticated before with its page secret. 
+ * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
+ */
   public Authentication authenticate(SessionToken token, Instant now) {
     Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());

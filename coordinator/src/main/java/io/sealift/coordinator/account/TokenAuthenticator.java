@@ -53,6 +53,9 @@ public final class TokenAuthenticator {
     return BearerToken.parse(authorization.substring(SCHEME.length()).strip());
   }
 
+/** Checks the bearer token in an {@code Authorization} header.
+ * @throws RefusedException with {@code UNAUTHENTICATED} if the token is invalid, expired, or valid for too long
+ */
   public Authentication authenticate(String authorization, Instant now) {
     BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
     Credential credential = credentials.read(view, token.accessKeyId());

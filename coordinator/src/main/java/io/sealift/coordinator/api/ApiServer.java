@@ -100,7 +100,7 @@ public final class ApiServer implements AutoCloseable {
   private final Map<String, List<String>> methods;
   private boolean hasLoopback;
 
-  /** Needs a Vert.x from {@link #newVertx}. */
+  /** Assembles the server without listening yet. {@code vertx} must come from {@link #newVertx}. */
   public ApiServer(Vertx vertx, ApiSettings settings, ApiServices services) {
     this.settings = settings;
     this.workers = workers(settings);

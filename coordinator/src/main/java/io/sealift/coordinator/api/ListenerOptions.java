@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The limits and the TLS settings of the ports of {@link ApiServer}. */
 final class ListenerOptions {
-  // Clients of the RPC interfaces send every parameter in the query.
+  // The limit is high, because clients of the RPC interfaces send every parameter in the query.
   private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
   // Some official SDKs do not support TLS 1.3 yet.
   private static final Set<String> TLS_VERSIONS = Set.of("TLSv1.2", "TLSv1.3");
@@ -22,7 +22,7 @@ final class ListenerOptions {
     return settings.certificate().map(shown -> overTls(options, shown)).orElse(options);
   }
 
-  /** Prometheus knows the cluster's authority, and a public certificate must not stop it. */
+  /** The metrics port always presents the cluster's own certificate, never a public one, because Prometheus trusts the cluster's authority. */
   static HttpServerOptions ofMetrics(ApiSettings settings) {
     return of(settings.withCertificate(settings.certificate().map(ApiCertificates::withoutPublic)));
   }

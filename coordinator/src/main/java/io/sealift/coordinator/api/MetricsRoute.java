@@ -37,9 +37,7 @@ final class MetricsRoute {
     return routes.openLater(ApiRoute.get("/metrics", String.class), call -> shared(last, scrape));
   }
 
-  /**
-   * Requests that overlap get the same page, because a page fails if another one replaces its
-   * gauges. They wait without a thread, so that scrapers cannot occupy the threads of the API.
+  /** Coalesces concurrent scrapes, because a scrape fails if another one replaces its gauges. Waiting requests hold no thread, so scrapers cannot exhaust the API's workers.
    */
   private static CompletableFuture<Response> shared(
       AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {

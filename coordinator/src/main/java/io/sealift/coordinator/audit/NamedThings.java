@@ -72,7 +72,7 @@ final class NamedThings {
     }
   }
 
-  /** Adds a version as its number and the ids of its images, because its name must stay out. */
+  /** Adds a version as its number and the ids of its images, because its name must not be logged. */
   void add(int version, List<String> imageIds) {
     put(resources, "version:" + version);
     imageIds.forEach(id -> put(resources, id));
@@ -118,7 +118,7 @@ final class NamedThings {
 
   /** Returns the number of ids that the record leaves out, or empty if it has all. */
   Optional<Integer> omitted() {
-    return Optional.of(omitted).filter(count -> count > 0);
+    return omitted > 0 ? Optional.of(omitted) : Optional.empty();
   }
 
   static String shortened(String text) {

@@ -38,8 +38,7 @@ final class BackupCompaction {
 
   /** Takes each record of the journal in order. A null value is a tombstone. */
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
-    // Whether a record is valid depends on the owners before it, so none passes one of another
-    // owner.
+    // Flush at each change of generation. A record's validity depends on the generations before it, so no record may move past one of another generation.
     var header = headers.lastHeader(JournalCodec.GENERATION_HEADER);
     byte[] owner = header == null ? new byte[0] : header.value();
     if (!Arrays.equals(owner, generation)) {

@@ -30,13 +30,13 @@ import java.util.concurrent.atomic.AtomicReference;
  * office. Confined to the thread of the backups, except {@link #heard}.
  */
 final class BackupExchange {
-  /** Takes four seconds at 256 kbit/s. A view waits at most for one piece. */
+  /** The chunk size for sending a backup: 4 s at 256 kbit/s, which bounds the delay of a view. */
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** For backups without a change that matters: 10 MB a month. */
+  /** The average traffic allowed for resending backups without a relevant change: 10 MB a month. */
   private static final int IDLE_BYTES_PER_SECOND = 4;
 
-  /** Saved, because Kafka forgets the report of an offline site after a day. */
+  /** A site's last backup report on disk, because Kafka drops an offline site's report after a day. */
   private record SavedReport(String principal, BackupsChecked report) {}
 
   private final Region region;
@@ -70,7 +70,7 @@ final class BackupExchange {
           .filter(saved -> saved.principal().equals(region.principal()))
           .map(SavedReport::report);
     } catch (IOException e) {
-      // The site repeats its report.
+      // An unreadable file does no harm, because the site sends its report again.
       return Optional.empty();
     }
   }
@@ -95,7 +95,7 @@ final class BackupExchange {
     Optional<BackupsChecked> last = report;
     List<Stored> stored = List.of();
     try {
-      // A destroyed key must also leave the backups of a site that sends no more.
+      // Prune daily, so that destroyed keys also expire from the backups of a silent site.
       if (prunedAt.plus(BackupTime.DAILY).isBefore(time.steady())) {
         prunedAt = time.steady();
         directory.prune(time.certain());
@@ -125,8 +125,7 @@ final class BackupExchange {
         && backup.signer().equals(signers.signers().get(backup.label().series()));
   }
 
-  /**
-   * Only the ring in use gets new backups, so a site can invent none, and displace no older one.
+  /** Stores a requested key ring backup, and returns whether it did. Only the ring in use is accepted, so a site can neither invent rings nor displace an older ring's backup.
    */
   private boolean store(
       KeyRingSaved saved, Optional<KeyRingId> ringId, BackupSigners signers, BackupTime time)
@@ -217,7 +216,7 @@ final class BackupExchange {
     return Optional.empty();
   }
 
-  /** Without a change, a large backup is sent less often, so that an idle site stays cheap. */
+  /** Whether the site needs the newest backup. Without a change, a large backup is sent less often, so that an idle site stays cheap. */
   private static boolean needs(RegionBackups facts, Stored newest) {
     long seconds =
         Math.max(BackupTime.DAILY.toSeconds(), newest.backup().size() / IDLE_BYTES_PER_SECOND);

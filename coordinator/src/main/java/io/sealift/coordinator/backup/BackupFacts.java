@@ -34,10 +34,10 @@ record BackupFacts(
     Optional<String> excess,
     List<RegionBackups> regions)
     implements BackupFactsBuilder.With {
-  /** Longer than a weekend without power. */
+  /** A backup is outdated at this age, which exceeds a weekend without power. */
   private static final Duration OLD = Duration.ofDays(3);
 
-  /** Before the first round. */
+  /** The state before the first backup round has run. */
   static final BackupFacts NONE = withoutKey(List.of());
 
   static BackupFacts withoutKey(List<RegionBackups> regions) {
@@ -101,7 +101,7 @@ record BackupFacts(
           last.map(Stored::storedAt),
           last.map(one -> one.file().toString()),
           keptAt,
-          Optional.of(reason).filter(text -> !text.isEmpty()));
+          reason.isEmpty() ? Optional.empty() : Optional.of(reason));
     }
 
     Optional<String> whyOutdated(boolean hasAllChanges, BackupTime time) {
@@ -134,7 +134,7 @@ record BackupFacts(
     if (copy.isPresent() && copied().isEmpty()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
-    // Also while a branch has an earlier one with the same rights, because that one is not renewed.
+    // An oversized backup is unsent even if a branch has an equivalent one, which is not renewed.
     if (excess.isPresent() && branches().findAny().isPresent()) {
       return row.in(
           BackupState.UNSENT,
@@ -151,7 +151,7 @@ record BackupFacts(
     return row.in(BackupState.UNSENT, ClusterBackups.NOT_RECEIVED);
   }
 
-  /** The result for the newest backup. */
+  /** The result of copying the newest backup to the user's backup directory. */
   private Optional<DirectoryCopy.Result> copied() {
     return copy.filter(result -> result.backupId().equals(own.get(0).backup().id()));
   }
@@ -174,7 +174,7 @@ record BackupFacts(
 
   private MachineBackupJson region(
       RegionBackups region, MachineBackupJson headOffice, BackupTime time) {
-    // A ring on the head office's machine leaves it inside the head office's backup.
+    // A key ring on the head office's machine is stored elsewhere only within that machine's backup.
     boolean isInside = region.isLocal() || region.report().isEmpty();
     List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
     Row row =

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 final class BackupTriggers {
   private BackupTriggers() {}
 
-  /** Only collects references, because it runs under the lock of the cluster's state. */
+  /** Returns the entities that trigger a backup when they change. Only collects references, because it runs under the lock of the cluster's state. */
   static List<Entity> entities(ClusterState state) {
     return Stream.<Collection<? extends Entity>>of(
             state.all(Account.class, Account.KIND),
@@ -50,9 +50,7 @@ final class BackupTriggers {
         .toList();
   }
 
-  /**
-   * Returns the state for a backup's label. The secrets among the parts keep it from being guessed.
-   *
+  /** Hashes the relevant state for a backup's label. The secrets in the parts make the hash unguessable.
    * @param request changes each time that an administrator asks for a backup
    */
   static String state(
@@ -70,9 +68,9 @@ final class BackupTriggers {
       digest.update(json.writeValueAsBytes(decided(entity)));
     }
     for (RegionBackups region : regions) {
-      // The key before this one may be lost.
+      // A ring backup under the new recovery key is a change, because the old key may be lost.
       digest.update(json.writeValueAsBytes(region.last().map(last -> last.backup().isFor(key))));
-      // A ring on this machine leaves it only inside this backup, so each of its changes counts.
+      // Each change of a local key ring counts, because only this backup takes it off the machine.
       digest.update(
           json.writeValueAsBytes(
               region

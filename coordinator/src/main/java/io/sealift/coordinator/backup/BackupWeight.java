@@ -47,7 +47,7 @@ final class BackupWeight {
     } else if (entity instanceof Snapshot snapshot) {
       return "the images of account " + snapshot.account();
     }
-    // The keys of aliases, groups and names continue with their account.
+    // Keep two segments of the key: for aliases, groups and names, the second is the account.
     return "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
   }
 }

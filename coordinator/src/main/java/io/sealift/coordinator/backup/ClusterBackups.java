@@ -65,7 +65,7 @@ public final class ClusterBackups implements AutoCloseable {
   private static final int REMEMBERED_BOOTS = 100;
 
   /**
-   * The way to the sites.
+   * The channel for backup messages to the sites.
    *
    * @param owner whether this coordinator owns the engine. Only the owner sends its backups
    * @param sender may lose a message
@@ -96,7 +96,7 @@ public final class ClusterBackups implements AutoCloseable {
   private Set<String> ownBoots = Set.of();
   private long steps;
 
-  /** Writes nothing yet. {@code directory} gets a copy of each backup of the head office. */
+  /** Creates the service without starting it. {@code directory} gets a copy of each backup of the head office. */
   public ClusterBackups(
       CoordinatorFiles files,
       Optional<Path> directory,
@@ -136,7 +136,7 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  /** A replaced machine has another record, so its reports no longer count. */
+  /** Returns the region's exchange. A replaced machine gets a new one, without the old reports. */
   private BackupExchange exchange(Region region) {
     return exchanges.computeIfAbsent(region, any -> new BackupExchange(region, files));
   }
@@ -158,7 +158,7 @@ public final class ClusterBackups implements AutoCloseable {
     try {
       Optional<String> incomplete = view.incomplete();
       if (incomplete.isPresent()) {
-        // A backup could lack a region's key ring, and would push out a whole one.
+        // With an incomplete view, a backup could lack a key ring and displace a complete one.
         end(facts.failed(incomplete.get()), time, true);
         return;
       }
@@ -206,7 +206,7 @@ public final class ClusterBackups implements AutoCloseable {
     return regions;
   }
 
-  /** An agent of this machine may have sent its last report before a reboot. */
+  /** This machine's recent boot ids, because a local agent's last report may predate a reboot. */
   private Set<String> ownBoots() throws IOException {
     if (ownBoots.isEmpty()) {
       Path file = files.backups().resolve("boot-ids");
@@ -246,7 +246,7 @@ public final class ClusterBackups implements AutoCloseable {
     own.update(recovery, regions, isForced, sites.owner().getAsBoolean(), time);
     PublicRecoveryKey key = recovery.keys().current();
     List<Stored> stored = own.list(key);
-    // After a rollback of this machine, the holders have newer backups than it has.
+    // Send nothing before a restore is confirmed, because the sites may hold newer backups.
     boolean isConfirmed = view.read(Restore::of).map(Restore::confirmed).orElse(true);
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
     for (Map.Entry<BackupExchange, RegionBackups> site : exchanged.entrySet()) {
@@ -259,8 +259,7 @@ public final class ClusterBackups implements AutoCloseable {
     }
     joiningKeys().expire(time.now());
     Optional<DirectoryCopy.Result> copied =
-        copy.filter(any -> isConfirmed && !stored.isEmpty())
-            .map(directory -> directory.update(stored.get(0), time));
+        isConfirmed && !stored.isEmpty() ? copy.map(directory -> directory.update(stored.get(0), time)) : Optional.empty();
     end(
         new BackupFacts(
             Optional.of(recovery),
@@ -300,7 +299,7 @@ public final class ClusterBackups implements AutoCloseable {
     return new BackupTime(now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);
   }
 
-  /** Never waits for a disk. It lists no machine before the first round. */
+  /** Returns the status of the last round without disk access; no machines before the first. */
   public BackupApi.BackupsJson status() {
     boolean isRunning = finished < requested.get();
     BackupTime time = time();
@@ -332,7 +331,7 @@ public final class ClusterBackups implements AutoCloseable {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
-  /** The files of the last round. */
+  /** The backup files that the last round found. */
   public List<BackupApi.BackupFileJson> files() {
     return facts.files();
   }
@@ -341,7 +340,8 @@ public final class ClusterBackups implements AutoCloseable {
     return facts.find(backupId);
   }
 
-  /** Reads the file, because a command on this machine may just have written it. */
+  /** Reads the recovery file uncached, because a local command may just have written it.
+ * @throws RefusedException with {@code CONFLICT} if it cannot be read */
   public Optional<RecoveryFile> recovery() {
     try {
       return RecoveryFile.read(files);
@@ -350,7 +350,8 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  /** Replaces the file. The change sees the present one, and may refuse. */
+  /** Updates the recovery file. The function gets the current content, and may throw.
+ * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written */
   public synchronized void changeRecovery(Function<Optional<RecoveryFile>, RecoveryFile> change) {
     try {
       RecoveryFile changed = change.apply(recovery());

@@ -13,11 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Copies the head office's backups to the directory that the user has named. It has a thread of its
- * own, because a network drive can hang. Thread-safe.
+ * Copies the head office's backups to the directory that the user has named. It has a separate thread, because a network drive can hang. Thread-safe.
  */
 final class DirectoryCopy implements AutoCloseable {
-  /** An unchanged backup is looked for this often, so that a lost drive shows. */
+  /** How often the copy of an unchanged backup is checked, to detect a lost drive. */
   private static final Duration CHECK = Duration.ofMinutes(1);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
@@ -57,9 +56,9 @@ final class DirectoryCopy implements AutoCloseable {
 
   private void copy(Stored newest, BackupTime time) {
     try {
-      // It fails for a missing directory, which may be on a drive that is not mounted.
+      // Throws if the directory is missing, on purpose: its drive may be unmounted.
       Object device = Files.getAttribute(path, "unix:dev");
-      // After a rollback of this machine, its old backup must not become the newest one again.
+      // Never add a backup twice, or a rollback of this machine would make an old one the newest.
       if (directory.list().stream()
           .noneMatch(one -> one.backup().id().equals(newest.backup().id()))) {
         directory.pruneAround(

@@ -30,7 +30,7 @@ public record HeadOfficeBackup(CoordinatorFiles files, JournalTopic journal, Mac
   public static final String RECOVERY = "recovery.json";
   public static final String EXTENT = "extent.json";
 
-  /** Reads the parts that only the program around the coordinator knows, by name. */
+  /** Supplies further backup parts by name, such as the machine's settings and certificates. */
   @FunctionalInterface
   public interface MachineFiles {
     Map<String, BackupContents> read() throws IOException;
@@ -40,7 +40,7 @@ public record HeadOfficeBackup(CoordinatorFiles files, JournalTopic journal, Mac
   public Map<String, BackupContents> parts() throws IOException {
     Map<String, byte[]> own = new HashMap<>();
     own.put(SECRETS, Files.readAllBytes(files.secrets()));
-    // A check of the key is not worth a new backup, and a restore is a check too.
+    // Omit checkedAt, so that a check of the recovery key triggers no backup. A restore sets it.
     RecoveryFile.read(files)
         .ifPresent(
             recovery ->

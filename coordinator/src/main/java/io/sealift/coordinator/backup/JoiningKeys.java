@@ -17,9 +17,12 @@ import java.util.Optional;
  * has. They are in no backup and do not last, so an old line in a shell's history opens nothing.
  */
 public record JoiningKeys(Path directory) {
-  /** A token works for an hour, and an interrupted join may be repeated. */
+  /** How long a key ring is kept: the token's hour, plus time to repeat an interrupted join. */
   private static final Duration KEPT = Duration.ofHours(2);
 
+/** Stores an encrypted key ring for the machine that redeems this token.
+ * @throws RefusedException with {@code CONFLICT} if the file cannot be written
+ */
   public void put(JoinToken token, String keyRing) {
     try {
       JsonFile.write(directory.resolve(token.id()), keyRing);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * transactional id, so no coordinator can decide meanwhile. Confined to one thread.
  */
 public final class JournalRestore {
-  // The default limit of Kafka brokers.
+  // The longest transaction timeout that Kafka brokers allow by default.
   private static final int TIMEOUT_MILLIS = (int) Duration.ofMinutes(15).toMillis();
 
   private final String name;
@@ -110,8 +110,7 @@ public final class JournalRestore {
       Consumer<ProducerRecord<String, byte @Nullable []>> journal)
       throws IOException {
     read((key, entity) -> {}, journal);
-    // Coordinators on other machines refuse a journal below the generation that they have seen. It
-    // is unknown here, but the engine changes its owner less than once a second.
+    // Other coordinators refuse a generation below the one that they have seen, which is unknown here. The epoch second exceeds it, because the engine changes its owner less than once a second.
     long highest = Math.max(summary.generation().number(), seen.number());
     Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();

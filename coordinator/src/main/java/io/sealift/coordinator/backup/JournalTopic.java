@@ -64,7 +64,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   /**
-   * Returns empty if the topic does not exist.
+   * Returns the journal's offset range, or empty if the topic does not exist.
    *
    * @throws IOException if Kafka refuses or does not answer
    */
@@ -171,8 +171,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   IOException failure(String verb, KafkaException cause) {
-    // A new Kafka does not know the running coordinators yet, so they show only when they take
-    // over.
+    // A fenced producer reveals a running coordinator, which a new Kafka could not list before.
     if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
         .anyMatch(
             found ->

@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
 final class OwnBackups {
   private static final Logger LOGGER = LoggerFactory.getLogger(OwnBackups.class);
 
-  /** Several commands in a row share one backup. */
+  /** The debounce delay after a change, so that several commands in a row share one backup. */
   private static final Duration DELAY = Duration.ofSeconds(10);
 
-  /** A standby usually finds the owner's backup in their shared directory. */
+  /** A standby waits longer, because the owner's backup usually appears in their shared directory. */
   private static final Duration STANDBY_DELAY = Duration.ofMinutes(2);
 
   /** A pause follows each backup, so that those of a large journal take at most 5 % of the time. */
@@ -97,7 +97,7 @@ final class OwnBackups {
     return Optional.of(heaviest);
   }
 
-  /** Throws nothing for a failed backup: {@link #failure} has its reason until one succeeds. */
+  /** Writes a backup if one is due. After an error, {@link #failure} returns the reason until a backup succeeds. */
   void update(
       RecoveryFile recovery,
       List<RegionBackups> regions,
@@ -115,7 +115,7 @@ final class OwnBackups {
               recovery.keys().current(),
               lastRequest(isForced));
       List<Stored> stored = list(recovery.keys().current());
-      // Two coordinators with different settings must not replace each other's backup for ever.
+      // Two coordinators with different settings must not replace each other's backup endlessly.
       Optional<Stored> last =
           stored.stream()
               .limit(state.equals(savedState) ? 2 : 1)
@@ -138,7 +138,7 @@ final class OwnBackups {
     }
   }
 
-  /** A request counts as a change, so its backup is safe only when another machine has this one. */
+  /** Returns a random id of the last manual request. It is part of the state's hash, so a requested backup counts as safe only when another machine has that very backup. */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {
       JsonFile.write(requestFile, UUID.randomUUID());
@@ -150,7 +150,7 @@ final class OwnBackups {
     dueSince = dueSince.or(() -> Optional.of(now));
     return !now.isBefore(dueSince.orElseThrow().plus(isOwner ? DELAY : STANDBY_DELAY))
         && !now.isBefore(pausedUntil)
-        // Until a restore is confirmed, the backups that exist may be the better ones.
+        // Make no backup before a restore is confirmed, because the existing ones may be better.
         && view.read(Restore::of).map(Restore::confirmed).orElse(true)
         && attempts.isDue(state, now);
   }
@@ -162,7 +162,7 @@ final class OwnBackups {
       String state,
       BackupTime time)
       throws IOException, InterruptedException {
-    // If versions follow each other quickly, a slow site would otherwise never get a whole backup.
+    // Keep the backups that sites are still receiving, or a slow site might never get a whole one.
     List<String> inTransit =
         regions.stream()
             .filter(RegionBackups::isOnline)
@@ -202,7 +202,7 @@ final class OwnBackups {
         .findFirst();
   }
 
-  /** A restore keeps the journal's beginning. A cluster that started empty has another one. */
+  /** Names the backup series by the journal's creation time. A restore continues the series, and a cluster that started empty begins a new one. */
   private static String series(ClusterState state) {
     return "begun-"
         + state

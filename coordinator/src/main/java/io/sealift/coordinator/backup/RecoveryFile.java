@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * All that a coordinator knows of the recovery key. It opens no backup.
+ * The coordinator's file with the public recovery keys. Its content cannot decrypt a backup.
  *
  * @param signer signs the head office's backups
  * @param checkedAt when an administrator first showed that they have the current key
@@ -28,7 +28,7 @@ public record RecoveryFile(RecoveryKeys keys, BackupSigner signer, Optional<Inst
     return JsonFile.read(files.recovery(), RecoveryFile.class);
   }
 
-  /** A running coordinator notices the change within seconds. */
+  /** Saves the file. A running coordinator notices the change within seconds. */
   public void write(CoordinatorFiles files) throws IOException {
     JsonFile.update(files.recovery(), this);
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
  *
  * @param ringId empty while the region has no key ring
  * @param stored the backups that the region's rings have signed, the newest first
- * @param report the last one of its present machine
+ * @param report the last backup report of the region's current machine
  * @param isLocal whether that is the coordinator's machine
  * @param failure why the coordinator could not keep its last backup
  */
@@ -66,7 +66,7 @@ record RegionBackups(
     return report.flatMap(BackupsChecked::recoveryKey).equals(Optional.of(key.fingerprint()));
   }
 
-  /** Whether the site has pinned a key that does not lead to the cluster's. */
+  /** Whether the site has pinned a recovery key that is neither the cluster's nor a predecessor. */
   boolean refuses(RecoveryKeys keys) {
     return report
         .flatMap(BackupsChecked::recoveryKey)

@@ -4,13 +4,13 @@ import io.sealift.runtime.schedule.Backoff;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Repeats an attempt that has had no effect, with growing pauses. Confined to one thread. */
+/** Decides when to retry an attempt that has had no effect, with backoff. Confined to one thread. */
 final class Repetition {
   private Optional<Object> last = Optional.empty();
   private Instant nextAt = Instant.MIN;
   private int tries;
 
-  /** Counts the attempt if it is due. One that differs from the last is due at once. */
+  /** Returns whether the attempt is due, and counts it if so. A different attempt is due at once. */
   boolean isDue(Object attempt, Instant steady) {
     if (!last.equals(Optional.of(attempt))) {
       last = Optional.of(attempt);

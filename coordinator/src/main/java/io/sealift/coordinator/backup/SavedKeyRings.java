@@ -23,7 +23,7 @@ import java.util.Optional;
  * of each ring: {@code current}, and those that were given up under their ids.
  */
 public final class SavedKeyRings {
-  /** The region's name follows this prefix in the name of its part. */
+  /** The name of a region's backup part is this prefix plus the region. */
   public static final String PREFIX = "key-ring-";
 
   /** The backup of the ring that the region uses. */
@@ -33,7 +33,7 @@ public final class SavedKeyRings {
   public static final String CLUSTER = "cluster";
 
   /**
-   * For the rings of other machines together. The smallest come first, so a hostile site can
+   * The total size limit for the key rings of other machines. The smallest come first, so a hostile site can
    * neither displace the others nor make the backup too large to send. A site sends a missing one
    * again.
    */
@@ -51,7 +51,7 @@ public final class SavedKeyRings {
       cluster.ifPresent(id -> files.put(CLUSTER, id.value().getBytes(StandardCharsets.UTF_8)));
       for (Stored last :
           region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<Stored>of()) {
-        // A damaged file is a problem of its region only, which the next round shows.
+        // Skip a damaged file. The next round reports it as a problem of its region alone.
         String ring = last.backup().label().series();
         region
             .readIntact(ring)

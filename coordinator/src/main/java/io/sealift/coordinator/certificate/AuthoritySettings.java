@@ -70,20 +70,20 @@ public record AuthoritySettings(
 
   /** The rights of a Kafka super user, if the directory has the certificate {@code admin}. */
   public Optional<KafkaSettings> kafkaAdmin(String servers) {
-    return Optional.of(new RoleCertificate(directory.resolve(Principals.ADMIN)))
-        .filter(RoleCertificate::isPresent)
-        .map(
-            admin ->
-                new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
+    RoleCertificate admin = new RoleCertificate(directory.resolve(Principals.ADMIN));
+if (!admin.isPresent()) {
+return Optional.empty();
+}
+return Optional.of(new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
   }
 
   /** The file with the coordinator's certificate and key, if the directory has it. */
   public static Optional<Path> coordinatorIn(Path directory) {
-    return Optional.of(directory.resolve(Principals.COORDINATOR).resolve(RoleCertificate.BOTH))
-        .filter(Files::exists);
+    Path file = directory.resolve(Principals.COORDINATOR).resolve(RoleCertificate.BOTH);
+return Files.exists(file) ? Optional.of(file) : Optional.empty();
   }
 
-  /** Empty if the coordinator does not know its address for other machines. */
+  /** Returns the login for an access key, or empty if {@code authority.join-url} is not set. */
   public Optional<LoginString> login(AccessKey key, Instant now) {
     return joinUrl.map(
         url -> {

@@ -51,7 +51,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
 
-  /** Nothing could renew a producer's certificate. Its access key decides how long it works. */
+  /** Practically unlimited, because a producer cannot renew. Its access key limits its access. */
   private static final Duration PRODUCER_LIFETIME = Duration.ofDays(36_500);
 
   /** Sends a message to all agents. */
@@ -86,7 +86,8 @@ public final class ClusterCertificates implements AutoCloseable {
     return authority;
   }
 
-  /** Refuses a request that needs the authority, if this coordinator does not have it. */
+  /** Returns the settings of the certificate authority.
+ * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority */
   public AuthoritySettings requireAuthority() {
     return authority.orElseThrow(
         () ->
@@ -99,7 +100,8 @@ public final class ClusterCertificates implements AutoCloseable {
     return kafka;
   }
 
-  /** Creates the certificate of a producer. Refuses like {@link #requireAuthority}. */
+  /** Issues the Kafka client certificate of an account's producer.
+ * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority */
   public KafkaCredentials forProducer(AccountId account, String accessKeyId) {
     Instant now = clock.instant();
     CertificateDirectory directory = requireAuthority().at(now);
@@ -124,7 +126,7 @@ public final class ClusterCertificates implements AutoCloseable {
    * Watches the certificates of the brokers, and this coordinator's own for Kafka. With the
    * authority, renews them first.
    *
-   * @throws IOException if its own has expired, or the authority cannot be read
+   * @throws IOException if the coordinator's certificate has expired, or the authority cannot be read
    */
   public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
     startRenewals();
@@ -147,7 +149,7 @@ public final class ClusterCertificates implements AutoCloseable {
     return apiFiles.get();
   }
 
-  /** Adds certificates to watch, by the words for their holders. */
+  /** Adds certificates to watch, keyed by the display names of their holders. */
   public void watch(Supplier<Map<String, X509Certificate>> certificates) {
     others.add(certificates);
   }
@@ -205,7 +207,7 @@ public final class ClusterCertificates implements AutoCloseable {
       try {
         Optional<X509Certificate> renewed =
             isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
-        // Every site downloads each renewal, and a site can show its old certificate forever.
+        // Rate-limit renewals: every site downloads each one, and a site can ask endlessly.
         if (renewed.isPresent()
             && renewals.take(held.agent().region().value(), RENEWAL_BYTES, clock.millis())) {
           sender.send(
@@ -269,7 +271,7 @@ public final class ClusterCertificates implements AutoCloseable {
     Duration warning =
         renewer
             .map(own -> own.lifetime().dividedBy(3))
-            // Certbot renews when a third of the time is left, and that deserves no warning.
+            // Warn only in the last quarter, because Certbot renews when a third is left.
             .or(
                 () ->
                     Optional.of(

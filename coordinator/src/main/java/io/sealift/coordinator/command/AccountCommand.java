@@ -48,13 +48,13 @@ public sealed interface AccountCommand extends Command {
   @JsonTypeName("delete-resource-group")
   record DeleteGroup(String groupId) implements AccountCommand {}
 
-  /** Only for administrators. Outcome of this and the next two commands: the webhook's id. */
+  /** Adds a webhook. Only for administrators. Outcome: the webhook's id. */
   record AddWebhook(Webhook webhook) implements AccountCommand {}
 
-  /** Only for administrators. */
+  /** Removes a webhook. Only for administrators. Outcome: the webhook's id. */
   record RemoveWebhook(String webhookId) implements AccountCommand {}
 
-  /** Stores the notifier's copy of a webhook. Releases that were queued meanwhile stay. */
+  /** Saves a webhook's delivery state after the notifier has sent events. Release events that the engine has queued meanwhile stay queued. Outcome: the webhook's id. */
   record SaveWebhook(Webhook webhook, List<Webhook.Event> done) implements AccountCommand {
     public Webhook appliedTo(Webhook stored) {
       return webhook.withPending(stored.pending()).queue(webhook.pending(), done);

@@ -108,7 +108,7 @@ public sealed interface CatalogCommand extends Command {
   record ProtectKey(String keyId, boolean deletionProtected, Optional<String> description)
       implements CatalogCommand {}
 
-  /** Remembers how a client wrote a key's rotation interval. Outcome: the key's id. */
+  /** Stores a key's rotation interval as the text that the client sent. Outcome: the key's id. */
   record KeepIntervalText(String keyId, String text) implements CatalogCommand {}
 
   /** What happens to the snapshots of a deleted image. */

@@ -58,7 +58,7 @@ public sealed interface Command
   /**
    * Copies an image or a snapshot. Outcome: the job's id.
    *
-   * @param options rules that only the sender's interface has
+   * @param options additional rules of the API that received the request
    */
   record SubmitCopy(CopyRequest request, Set<CopyOption> options) implements Command {
     public SubmitCopy {
@@ -74,8 +74,7 @@ public sealed interface Command
    * Creates an image from uploaded disks, unless it exists. Outcome: an {@code ImportAnswer}, and
    * the job's id if there is one.
    *
-   * @param noRoom set while the cluster is low on space. Only the engine knows whether the import
-   *     needs any
+   * @param noRoom the refusal to use if the import needs space; set while the cluster is low on space. Only the engine knows whether the import adds data
    */
   record SubmitImport(ImportRequest request, Optional<String> accessKeyId, Optional<Refusal> noRoom)
       implements Command {
@@ -162,7 +161,7 @@ public sealed interface Command
       except = List.copyOf(except);
     }
 
-    /** The whole confirmation. */
+    /** Confirms the whole restore, not only its regions. */
     public ConfirmRestore(List<String> except) {
       this(except, Optional.empty());
     }

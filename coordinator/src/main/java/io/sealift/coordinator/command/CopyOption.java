@@ -2,7 +2,7 @@ package io.sealift.coordinator.command;
 
 import java.util.Set;
 
-/** A rule for copies that only some interfaces have. */
+/** A rule for copies that only some APIs apply, such as the ECS API. */
 public enum CopyOption {
   /** Refuses images above {@link CatalogPolicy#maxImageBytes}. */
   LIMITED_SIZE,
@@ -11,8 +11,7 @@ public enum CopyOption {
   /** A copy has no name or description unless the request gives them. */
   NO_INHERITED_TEXTS,
   /**
-   * Each request makes a new image, and names its source by id. Without a name, the copy joins no
-   * name.
+   * Each request makes a new image, and names its source by id. If the request gives no name, the copy does not become a version of its source's name.
    */
   ALWAYS_NEW_IMAGE,
   /** A target without a key gets the default key, also if the source has another one. */

@@ -4,7 +4,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
-/** The commands about damage. */
+/** The commands that report and repair damaged snapshots. */
 public sealed interface HealthCommand extends Command {
   /**
    * Repairs the damaged and lost disks of an image. Outcome: the id of a job for each of them,
@@ -14,6 +14,6 @@ public sealed interface HealthCommand extends Command {
    */
   record RepairImage(ImageId imageId, Optional<String> from) implements HealthCommand {}
 
-  /** A reader got wrong bytes from a snapshot's region. Outcome: the snapshot's id. */
+  /** Reports that a client got wrong bytes from a snapshot's region. Outcome: the snapshot's id. */
   record ReportMismatch(SnapshotId snapshotId, String accessKeyId) implements HealthCommand {}
 }

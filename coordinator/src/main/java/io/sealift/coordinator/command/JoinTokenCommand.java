@@ -24,7 +24,7 @@ public sealed interface JoinTokenCommand extends Command {
   /**
    * The access key for a machine that joins. The token decides its account and its scope.
    *
-   * @param earlierKeyId from the machine's earlier join
+   * @param earlierKeyId the access key that the machine got when it joined before
    */
   record WantedLogin(AccountCommand.NewKey key, Optional<String> earlierKeyId) {}
 }

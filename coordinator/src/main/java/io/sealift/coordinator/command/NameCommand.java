@@ -54,7 +54,7 @@ public sealed interface NameCommand extends Command {
   /** Ends shares that the caller has received. Outcome: as for {@link ChangeShares}. */
   record DropShare(String image) implements NameCommand {}
 
-  /** Notes the result of a host's pass. */
+  /** Records the result of one run of {@code sealift image follow} on a host. */
   record ReportHost(FollowApi.HostReport report) implements NameCommand {}
 
   /** Forgets the reports of a host. */

@@ -10,29 +10,29 @@ import java.util.Optional;
 public sealed interface RegionCommand extends Command {
   /**
    * Adds a region, unless it exists. Its topics must exist.
-   *
-   * @param generation the lowest one that it may get
+ *
+ * @param generation the lowest generation that the region may get
    */
   record AddRegion(RegionId region, int generation) implements RegionCommand {}
 
   /**
    * Removes a region with its images and keys.
    *
-   * @param force also if data would be lost
+   * @param force true to remove the region even if data would be lost
    */
   record RemoveRegion(String region, boolean force) implements RegionCommand {}
 
   /**
-   * Gives up a region's certificates, store and key ring. Outcome: the operation with the losses.
+   * Gives up a region's certificates, store and key ring. Outcome: the id of the operation that lists the lost data.
    *
-   * @param generation the lowest one that it may get
-   * @param force also if the only copy of an image is in the region
+   * @param generation the lowest generation that the region may get
+   * @param force true to continue even if the only copy of an image is in the region
    * @param keyRingId the region keeps this ring, because a backup brings it back
    */
   record ReplaceMachine(
       RegionId region, int generation, boolean force, Optional<KeyRingId> keyRingId)
       implements RegionCommand {}
 
-  /** Changes all of the regions, or none. */
+  /** Changes the settings of several regions atomically. */
   record SetRegions(List<String> regions, RegionChange change) implements RegionCommand {}
 }

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Journals an {@link RegionAbsence} when a region falls silent. Confined to the engine's thread.
+ * Journals a {@link RegionAbsence} when all agents of a region have stopped reporting. Confined to the engine's thread.
  */
 final class AbsenceWatch {
   /** A new owner of the engine has heard every running agent after this time. */
@@ -25,7 +25,7 @@ final class AbsenceWatch {
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
   private final Map<RegionId, ProgramRelease> programs = new HashMap<>();
 
-  /** The regions that may have no record, so that long absences cost nothing. */
+  /** The regions to check. A region leaves this set once its absence is journaled, so that a long absence costs no work. */
   private final Set<RegionId> watched = new TreeSet<>();
 
   private Set<RegionId> regions = Set.of();
@@ -53,7 +53,7 @@ final class AbsenceWatch {
             new RegionAbsence(
                 region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
       } else {
-        // Only at the next look, because the batch with the record may still be undone.
+        // An absent region is dropped only at the next check, because the batch with its record may still be undone.
         watched.remove(region);
         lastHeard.remove(region);
         programs.remove(region);

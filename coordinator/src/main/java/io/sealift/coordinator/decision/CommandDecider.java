@@ -72,8 +72,8 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<ImportAnswer> importAnswer = Optional.empty();
     Changes.Mark before = changes().mark();
     try {
-      // A thief's command may have been on its way when a loss was noticed. It could confirm the
-      // loss, or create a key that is not suspended.
+      // Checks the key again: a command of a stolen key may have been in flight when a journal
+// loss suspended the key. It could confirm the restore, or create an unsuspended key.
       if (message.accessKeyId().map(Suspended.AccessKey::key).flatMap(state()::find).isPresent()) {
         throw new RefusedException(Reason.SUSPENDED_ACCESS_KEY, "");
       }
@@ -127,7 +127,8 @@ record CommandDecider(DecisionContext context) implements Decider {
           account, region, Rebuilding.begun(rebuild.effect()).withAdopt(rebuild.adopt()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
       String restoredAt = new Restoring(context).confirm(account, confirm);
-      // In the same transaction, or sites would go back to the backup's latest for a moment.
+      // Applies the replication rules in the same transaction. Otherwise sites would briefly go
+// back to the version that was the latest in the backup.
       for (NameId nameId : List.copyOf(state().names().withRules())) {
         var unused = new Replicator(context).advance(nameId);
       }
@@ -184,7 +185,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     return account.value();
   }
 
-  /** The name is taken at once, so that two requests cannot get the same one. */
+  /** Starts the creation of a key. The key's name is reserved at once, so that two requests cannot get the same one. */
   private String createKey(AccountId account, Command.CreateKey create) {
     KeyCommands.Wanted wanted = keys().create(account, create);
     create

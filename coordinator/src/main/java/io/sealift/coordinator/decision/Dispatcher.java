@@ -36,7 +36,7 @@ import java.util.Set;
 final class Dispatcher implements Decider {
   private static final int SNAPSHOTS_PER_DELETION = 100;
 
-  /** The maximum number of segments per turn, so that the next reports do not wait long. */
+  /** The maximum number of segment tasks that one turn of the engine publishes, so that the next reports do not wait long. */
   private static final int SEGMENTS_AT_ONCE = 300;
 
   private final DecisionContext context;
@@ -83,7 +83,7 @@ final class Dispatcher implements Decider {
   }
 
   /**
-   * Applies the current window of the calendar. A region with agents is visited every two seconds,
+   * Applies the current window of the region's bandwidth calendar. A region with agents is visited every two seconds,
    * so a new window takes effect within that time.
    */
   private void followCalendar(RegionId region) {
@@ -126,7 +126,7 @@ final class Dispatcher implements Decider {
   }
 
   /**
-   * Targets with a rate limit use at most half of the slots together. They are slow, and would
+   * Publishes segment tasks until the region's window is full. Targets with a rate limit use at most half of the slots together. They are slow, and would
    * otherwise block the other targets. Agents also run some of their tasks without a slot, so that
    * slow targets do not wait for each other.
    */
@@ -184,7 +184,7 @@ final class Dispatcher implements Decider {
     }
   }
 
-  /** A repair may have replaced the image's snapshots while the operation waited. */
+  /** Starts to verify the image's current snapshots. A repair may have replaced the image's snapshots while the operation waited. */
   private void startVerification(TargetId id, Operation operation) {
     Optional<Image> image = operation.image().flatMap(state()::image);
     if (image.isEmpty()) {

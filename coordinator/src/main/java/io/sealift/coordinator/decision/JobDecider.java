@@ -96,16 +96,16 @@ public final class JobDecider {
     new RegionDecider(context(changes, now)).reconcile();
   }
 
-  /** See {@link LostState#startTerm}. Must be the first decision of a new owner. */
+  /** Starts the term of a new owner of the engine, and must be that owner's first decision. See {@link LostState#startTerm}. */
   public void startTerm(
       Changes changes, JournalPosition marked, String coordinatorId, Instant now) {
     new LostState(context(changes, now)).startTerm(marked, coordinatorId);
   }
 
-  /** Must be called before the registration with this position counts. */
+  /** Checks the journal position that a site has seen, to detect lost journal records. Must be called before the engine accepts the agent's registration that carries the position. */
   public void positionShown(Changes changes, RegionId region, SignedPosition seen, Instant now) {
     if (new LostState(context(changes, now)).shown(region, seen)) {
-      // All tasks are gone, and all rules are held.
+      // The detected loss has removed all tasks and paused all rules, so the caches are stale.
       undone();
     }
   }
@@ -133,7 +133,7 @@ public final class JobDecider {
     return new RequestDecider(context(changes, now), account, sent).copy(request);
   }
 
-  /** The same for a cancel. The caller has also checked the scope of the access key. */
+  /** Decides a cancel request from Kafka. The caller has verified the signature and the scope of the access key. */
   public RequestVerdict cancel(
       Changes changes,
       AccountId account,
@@ -199,7 +199,7 @@ public final class JobDecider {
     }
   }
 
-  /** Returns false if the task belongs to another region than the report. */
+  /** Records that an attempt is alive. Returns false if the task belongs to another region than the report. */
   private boolean heard(Changes changes, TaskHead head) {
     if (isOfAnotherRegion(changes.state(), head)) {
       changes.fence();
@@ -245,7 +245,7 @@ public final class JobDecider {
     visits.add(agent.region());
   }
 
-  /** Must be called for an agent that was not known, as after its upgrade or this coordinator's. */
+  /** Retries the tasks that wait for this region's upgrade. Must be called when an unknown agent registers, as happens after an upgrade of the agent or of this coordinator. */
   public void agentJoined(Changes changes, RegionId region, Instant now) {
     new TaskWaits(context(changes, now)).agentJoined(region);
   }
@@ -259,7 +259,7 @@ public final class JobDecider {
     due(changes, now, subject -> false).forEach(decision -> decision.work().run());
   }
 
-  /** Must be called after a whole batch of decisions was undone. */
+  /** Resets the data that is kept outside the state. Must be called after a whole batch of decisions was undone. */
   public void undone() {
     liveness.followAnew();
     shares.forget();

@@ -21,10 +21,10 @@ final class RateShares {
   static final int AT_ONCE = 100;
 
   /**
-   * A region's last pass.
+   * The progress of the last pass over a region's rate-limited jobs.
    *
    * @param moves the region's {@link AgentRoster#moves} when the pass began
-   * @param last the last job that was directed; empty if the pass has ended
+   * @param last the last job that got new directives; empty if the pass has ended
    */
   private record Pass(long moves, Optional<CopyJobId> last) {}
 
@@ -34,7 +34,7 @@ final class RateShares {
   private final AgentRoster roster;
   private final RegionVisits visits;
 
-  /** How many more jobs this turn may direct. */
+  /** How many more jobs may get new directives in this turn of the engine. */
   private int room;
 
   RateShares(AgentRoster roster, RegionVisits visits) {
@@ -52,7 +52,7 @@ final class RateShares {
         .toList();
   }
 
-  /** Directs the region's next jobs. A region with further jobs is visited again. */
+  /** Sends new directives for the region's next jobs. A region with further jobs is visited again. */
   private void visit(Changes changes, RegionId region) {
     if (room > 0 && isBehind(changes, region)) {
       room -= direct(changes, region, room);

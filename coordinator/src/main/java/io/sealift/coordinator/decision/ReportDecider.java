@@ -154,11 +154,11 @@ record ReportDecider(DecisionContext context) implements Decider {
    * region that is not yet compared after a restore, because its usage is unknown.
    */
   private Optional<String> excess(TargetCopy target, long bytes) {
-    return QuotaRules.excess(state(), target.account(), target.region(), bytes)
-        .filter(
-            line ->
-                state().job(target.jobId()).orElseThrow().kind() != JobKind.REPAIR
-                    && !Restore.holds(state(), target.region()));
+    Optional<String> excess = QuotaRules.excess(state(), target.account(), target.region(), bytes);
+if (excess.isEmpty() || state().job(target.jobId()).orElseThrow().kind() == JobKind.REPAIR || Restore.holds(state(), target.region())) {
+return Optional.empty();
+}
+return excess;
   }
 
   /** After a blocked task has succeeded, all blocked tasks of the target may run again. */
@@ -319,8 +319,8 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
-    // A source that sends garbage can blame the network forever. Without another one, the copy
-    // waits.
+    // Tries another source after repeated corrupt transfers, because a faulty source looks like a
+// faulty network. If there is no other source, the copy waits.
     if (code == FailureCode.TRANSFER_CORRUPT
         && task.dispatch() >= CORRUPT_TRIES
         && new FaultySources(context).leave(counted, task)) {

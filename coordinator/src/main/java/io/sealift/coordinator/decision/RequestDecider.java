@@ -51,7 +51,7 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
     return job;
   }
 
-  /** The sender may have missed the first answer and all since, so it gets the results again. */
+  /** Emits the job's acceptance and results again for a repeated request, because the sender may have missed all earlier events. */
   private void repeat(CopyJob job) {
     changes().tell(events().accepted(job, job.digest(state())).with(REPEATED));
     for (TargetCopy target : state().targets(job)) {
@@ -69,7 +69,7 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
     boolean oversees =
         state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();
     CopyJobId id = request.cancel();
-    AccountId owner = state().job(id).filter(any -> oversees).map(CopyJob::account).orElse(sender);
+    AccountId owner = oversees ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
     new JobControl(context)
         .control(
             new AccountResources(state(), owner).requireJob(id.value()),

@@ -140,7 +140,7 @@ record StackDecider(DecisionContext context) implements Decider {
 
   private Optional<ImageId> finished(AccountId account, TargetCopy target) {
     Optional<Image> image =
-        target.imageId().filter(id -> target.state().isEnd()).flatMap(state()::image);
+        target.state().isEnd() ? target.imageId().flatMap(state()::image) : Optional.empty();
     if (image.isEmpty()) {
       return Optional.empty();
     }

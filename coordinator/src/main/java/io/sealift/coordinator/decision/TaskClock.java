@@ -113,7 +113,7 @@ record TaskClock(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the region is off, or its rate has fallen so far that the task's ticket has expired.
+   * Whether a segment task must return to the queue: the bandwidth calendar has turned its region off, or the region's rate has fallen so far that the task's ticket has expired.
    */
   private boolean exceedsRate(CopyTask task) {
     RegionRate rate = RegionRate.of(state(), task.region());

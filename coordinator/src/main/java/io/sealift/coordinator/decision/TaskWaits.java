@@ -106,19 +106,19 @@ record TaskWaits(DecisionContext context) implements Decider {
         .isPresent();
   }
 
-  /** Such a copy keeps its progress, because no other version can reach the region meanwhile. */
+  /** Whether the task belongs to a replication rule's copy that waits for an absent hub. Such a copy does not time out, because no other version can reach the region meanwhile. */
   private boolean isRuleBehindAbsentHub(CopyTask task) {
     return RegionAbsence.onRouteTo(state(), task.region()).findAny().isPresent()
         && Version.isCopiedByRule(state(), task.targetId());
   }
 
-  /** Returns false if the outage has lasted too long. */
+  /** Parks the task with backoff during an outage. Returns false instead if the outage has lasted too long. */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
     // Time in which the calendar is off does not count as an outage, because the link may be down
     // on purpose.
     boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
     Instant since =
-        task.outage().filter(outage -> !isOff).map(CopyTask.Outage::since).orElse(engineTime());
+        isOff ? engineTime() : task.outage().map(CopyTask.Outage::since).orElse(engineTime());
     if (since.plus(Policy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
       CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
       Backoff pauses = code == FailureCode.NEEDS_UPGRADE ? Backoff.UPGRADE : Backoff.TASK;

@@ -27,14 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the addresses and keys of agents on to all sites. Every site pays for each record, so only
+ * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so only
  * changes are sent, within each region's budget. It reads the directives to learn what earlier
  * owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
  */
 final class AddressPublisher implements RecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressPublisher.class);
 
-  /** A new agent cannot fetch blocks until its address is known. */
+  /** The interval between two steps. It is short, because a new agent cannot fetch blocks until its address is known. */
   static final Duration STEP = Duration.ofMillis(100);
 
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
@@ -51,7 +51,8 @@ final class AddressPublisher implements RecordHandler {
   private final SiteBudget budget = SiteBudget.ofChanges();
   private final Sender sender;
 
-  // The agents that were alive since then. The others may only not have been read yet.
+  // The agents that were seen alive since listensSince. Another agent may be alive, too, because
+// its registration may not have been read yet.
   private final Set<AgentName> seen = new HashSet<>();
   private Optional<Instant> listensSince = Optional.empty();
   private volatile boolean hasCaughtUp;
@@ -128,7 +129,7 @@ final class AddressPublisher implements RecordHandler {
     }
   }
 
-  // A removal is free, because a stolen key must stop working also when its region has no budget.
+  // Removing an address needs no budget, because a stolen agent key must always stop working.
   private void publish(AgentName name, Optional<AgentAddress> wanted, Instant now)
       throws IOException, InterruptedException {
     @Nullable AgentAddress known = published.get(name);
@@ -144,7 +145,7 @@ final class AddressPublisher implements RecordHandler {
     }
   }
 
-  /** Other agents need to know of the store only whether the agent can read it. */
+  /** Strips a registration down to the fields that other agents need. The store's size is reduced to a flag that says whether the agent can read its store. */
   private static AgentRegistered address(AgentRegistered agent) {
     return new AgentRegistered(
         agent.agentId(),

@@ -108,7 +108,8 @@ final class CopyRequests {
       Optional<AccountId> account,
       Refusal refusal,
       Instant now) {
-    // Without a signature, anybody could make another sender's token look refused.
+    // Names the token only for a signed request. Otherwise a forged request could make another
+// sender's token look refused.
     Optional<RequestToken> token =
         account.flatMap(signer -> RequestOutline.of(record.value()).token());
     decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);

@@ -80,7 +80,7 @@ public final class EffectMessages {
   }
 
   /**
-   * Gives the administrator a new access key if the batch has noticed a loss. The old key must not
+   * Gives the administrator a new access key if the batch has detected lost journal records. The old key must not
    * confirm the loss, because a lost decision may have disabled it.
    */
   void afterLoss(Changes changes) {
@@ -138,7 +138,7 @@ public final class EffectMessages {
   }
 
   /**
-   * Announces a removal, or takes it back. If the name is added again, the new agents must not find
+   * Returns the directives that announce a region's removal, or that clear an earlier one. If the name is added again, the new agents must not find
    * the old store, key ring or limit. Nor must a new machine find the store of the one that it
    * replaces.
    */
@@ -149,7 +149,7 @@ public final class EffectMessages {
       return Stream.of(tombstone(DirectiveMessage.StoreAccepted.KIND + id));
     }
     if (!region.isRemoved()) {
-      return Stream.of(tombstone(removed.key())).filter(again -> region.generation() > 1);
+      return region.generation() > 1 ? Stream.of(tombstone(removed.key())) : Stream.empty();
     }
     return Stream.of(
         control(removed),
@@ -204,7 +204,7 @@ public final class EffectMessages {
     return messages;
   }
 
-  /** Progress is in the transactions of the other events, so none follows the end of its target. */
+  /** Returns the decision that emits progress events. They share the transactions of the other events, so that no progress event follows the end of its target. */
   Decision progress(Changes changes, Instant now) {
     return Decision.repeated("progress events", () -> events.addProgress(changes, now));
   }

@@ -162,8 +162,7 @@ final class EngineInputs {
 
   /**
    * Makes the next try of a refused batch ignore the commands that have missed their deadlines, and
-   * returns whether there are any. Only now the brokers' time is fresh: between two appends, their
-   * clock may have been corrected.
+   * returns whether there are any. The check uses the current estimate of the brokers' time, because their clock may have been corrected between two appends.
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
@@ -215,7 +214,7 @@ final class EngineInputs {
    * Decides a site's record within the region's budgets. Skipping is safe: agents repeat their own
    * messages, and the engine publishes a task again if no report arrives.
    */
-  @SuppressWarnings("checkstyle:IllegalCatch") // A site that has found a defect can repeat it.
+  @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits the defects a site can trigger.
   private void site(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
       throws MessageFormatException {
     if (!records.admits(record)) {
@@ -260,7 +259,7 @@ final class EngineInputs {
     }
   }
 
-  /** Whether the work that users have asked for limits the effects of the report. */
+  /** Whether the report advances work that users have requested. Such a report needs no budget, because that work bounds its effects. */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
     if (message instanceof ReportMessage.KeyChanged changed) {
       return state.operation(changed.head().jobId()).isPresent();
@@ -281,12 +280,11 @@ final class EngineInputs {
     Duration recordAge = age.of(record);
     AgentMessage message = agents.decode(record);
     if (message instanceof AgentMessage.AgentRegistered agent) {
-      agent
-          .seen()
-          .filter(seen -> JournalRevision.history(changes.state()).lacks(seen.position()))
-          // A forged position costs the check of its signature.
-          .filter(any -> faults.take("positions of " + agent.region(), 1, record.timestamp()))
-          .ifPresent(seen -> decider.positionShown(changes, agent.region(), seen, now));
+      var seen = agent.seen();
+// Rate-limited, because each forged position costs a signature check.
+if (seen.isPresent() && JournalRevision.history(changes.state()).lacks(seen.get().position()) && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
+decider.positionShown(changes, agent.region(), seen.get(), now);
+}
     }
     if (message instanceof AgentMessage.StoreOffered offer) {
       unasked(offer, changes, () -> decider.storeOffered(changes, offer, now));
@@ -307,7 +305,7 @@ final class EngineInputs {
     }
   }
 
-  /** Decides only if the region has budget left. It pays for the bytes that the journal gets. */
+  /** Decides an unsolicited message if its region has budget left, and charges the region for the bytes that the decision writes to the journal. */
   private void unasked(RegionMessage message, Changes changes, Runnable decision) {
     Changes.Mark before = changes.mark();
     if (pays(message, 0, changes)) {
@@ -318,7 +316,7 @@ final class EngineInputs {
     }
   }
 
-  // Each kind has its own balance, so that a long inventory does not keep an agent from starting.
+  // One budget per message type, so that a long inventory cannot keep an agent from starting.
   private boolean pays(RegionMessage message, long bytes, Changes changes) {
     String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
     return unasked.take(spender, bytes, changes.time().toEpochMilli());

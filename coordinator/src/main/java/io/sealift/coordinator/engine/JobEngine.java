@@ -257,7 +257,7 @@ public final class JobEngine implements AutoCloseable {
     private @Nullable EngineOwnership ownership;
     private boolean assigned;
     private long regionChanges = -1;
-    // Whether records may be waiting that are as old as a pause of this process.
+    // Whether a backlog of old records may be waiting, as after a pause of this process.
     private boolean behind;
     private long claimedAtNanos;
     private long polledAtNanos = System.nanoTime();

@@ -18,7 +18,7 @@ public interface JobJournal extends AutoCloseable {
    * generation.
    *
    * @return the state at the time of the claim
-   * @throws JournalLostException if another owner claims the journal at the same time
+   * @throws JournalLostException if another owner claims the journal at the same time, or Kafka fails; an {@link UnusableJournalException} if records are lost or need a newer release
    */
   Claimed claim(String coordinatorId) throws JournalLostException;
 

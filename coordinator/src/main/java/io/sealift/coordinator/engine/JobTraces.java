@@ -19,7 +19,7 @@ final class JobTraces {
         .or(() -> state.operation(id).flatMap(Operation::trace));
   }
 
-  /** A job without a request has the same trace on every coordinator. */
+  /** Derives a trace from the id of a job that no request has started, so that every coordinator computes the same one. */
   private static TraceParent derivedFrom(String jobId) {
     String hash = Hashes.sha256Hex(jobId.getBytes(StandardCharsets.UTF_8));
     return new TraceParent(hash.substring(0, 32), hash.substring(32, 48), false);

@@ -38,15 +38,18 @@ public final class JournalCodec {
     return ENTITIES.encode(entity);
   }
 
-  /** Returns the entity, or empty for a tombstone. */
+  /** Returns the entity, or empty for a tombstone. 
+ * @throws MessageFormatException if the value is malformed, or has a type or field that this release does not know
+ */
   public static Optional<Entity> decode(byte @Nullable [] value) throws MessageFormatException {
     return value == null ? Optional.empty() : Optional.of(ENTITIES.decode(value));
   }
 
   /**
    * Returns the fields of the entity that this release knows. Empty for tombstones and for records
-   * that need a newer release.
-   */
+   * that need a newer release. 
+ * @throws MessageFormatException if the value is malformed
+ */
   public static Optional<Entity> decodeToShow(byte @Nullable [] value)
       throws MessageFormatException {
     try {
@@ -67,7 +70,7 @@ public final class JournalCodec {
     return DataFormat.CURRENT + ":" + generation.number();
   }
 
-  /** Reads what {@link #text} writes. Empty if the text is no generation. */
+  /** Parses the output of {@link #text}. Empty if the text is no generation. */
   static Optional<Generation> parse(String subject, String text)
       throws DataFormat.OtherFormatException {
     Matcher parts = GENERATION.matcher(text);
@@ -81,9 +84,10 @@ public final class JournalCodec {
   /**
    * Returns the generation of a record's writer.
    *
-   * @throws UncheckedIOException for another format, so that no reader takes it for a damaged
-   *     record
-   */
+   * @throws UncheckedIOException if the record has another data format. It is unchecked, so that no reader takes it for a damaged
+   *     record 
+ * @throws MessageFormatException if the header is absent or malformed
+ */
   public static Generation generation(Headers headers) throws MessageFormatException {
     @Nullable Header header = headers.lastHeader(GENERATION_HEADER);
     if (header == null) {

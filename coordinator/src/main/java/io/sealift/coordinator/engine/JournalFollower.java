@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class JournalFollower implements RecordHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  // If the reader is further behind, it decodes the engine's own records, too.
+  // The most own records that are cached for the reader. It must decode any further ones.
   private static final int MOST_KEPT = 100_000;
 
   private final ClusterView view;
@@ -70,7 +70,7 @@ public final class JournalFollower implements RecordHandler {
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
-  /** The unknown records that cannot even be shown, with the reasons. */
+  /** The records of a newer release that cannot be decoded even in part: key and reason. */
   private final Map<String, String> hidden = new HashMap<>();
 
   /** The valid records of a transaction that is not read to its end. The view lacks them. */
@@ -82,7 +82,7 @@ public final class JournalFollower implements RecordHandler {
   /** While the journal is read again: the keys of which no record has arrived yet. */
   private volatile @Nullable Set<String> unconfirmed;
 
-  /** A record. The state and the view share its objects, also the key. */
+  /** A decoded journal record. The state and the view share its key and entity objects. */
   private record Change(String key, Optional<Entity> entity) {
     @Nullable Entity value() {
       return entity.orElse(null);
@@ -99,12 +99,12 @@ public final class JournalFollower implements RecordHandler {
     this.seen = seen;
   }
 
-  /** Grows when a region is added or removed. Takes no lock. */
+  /** Returns a counter that grows when a region is added or removed. Takes no lock. */
   long regionChanges() {
     return regionChanges.get();
   }
 
-  /** Grows with each record, if it may concern a view. Takes no lock. */
+  /** Returns a count of the records that may affect a site's view. Takes no lock. */
   public long catalogChanges() {
     return catalogChanges.get();
   }
@@ -343,7 +343,7 @@ public final class JournalFollower implements RecordHandler {
    */
   ClusterState state() throws UnusableJournalException {
     if (!unknown.isEmpty()) {
-      // Only hidden records name their release.
+      // Prefers a hidden record, because only its reason names the release that it needs.
       throw new UnusableJournalException(
           (hidden.isEmpty() ? unknown : hidden).values().iterator().next());
     }

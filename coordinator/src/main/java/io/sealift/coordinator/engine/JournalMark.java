@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the newest generation of the journal that this coordinator has seen. If the journal
+ * The journal's high-water mark: a file with the newest generation that this coordinator has seen. If the journal
  * ends at an older generation, it has lost records: it was deleted, truncated, or restored from an
  * old backup. A coordinator that continued from there would forget jobs, and would delete the data
  * of images that it does not know.
@@ -66,7 +66,7 @@ public final class JournalMark {
     save();
   }
 
-  /** Keeps a position that the history lacks, because it is the proof of a loss. */
+  /** Advances the stored position to the end of the history. If the history lacks the stored position, that position stays, because it proves that records were lost. */
   public synchronized void reached(JournalHistory history) {
     if (!history.lacks(position) && !history.end().equals(position)) {
       position = history.end();

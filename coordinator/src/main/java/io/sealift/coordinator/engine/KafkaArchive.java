@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the archive. It remembers only the place of each record, in about 150 bytes, and reads a
+ * Reads the archive. It remembers only the offset of each record, in about 150 bytes, and reads a
  * record when a user asks for it.
  */
 public final class KafkaArchive implements Archive, AutoCloseable {
@@ -44,7 +44,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MOST_JOBS = 100;
 
-  /** Room for about 30 jobs, which are often next to each other. */
+  /** One fetch holds about 30 jobs. The jobs of one request are often adjacent in the topic. */
   private static final int FETCH_BYTES = 64 << 10;
 
   /**
@@ -175,7 +175,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     }
   }
 
-  /** Returns the records at these places, without those that Kafka has deleted. */
+  /** Returns the records at these offsets, without those that Kafka has deleted. */
   private Map<Long, ArchivedWork> read(LoneConsumer consumer, NavigableSet<Long> wanted) {
     Map<Long, ArchivedWork> found = new HashMap<>();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();

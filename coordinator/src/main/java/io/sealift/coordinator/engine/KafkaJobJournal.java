@@ -180,8 +180,8 @@ public final class KafkaJobJournal implements JobJournal {
       throws AppendRefusedException, JournalLostException {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
     messages.addAll(outbox.messages());
-    // The last safe moment. A broker that has stalled can lose the marker of an abort, and the next
-    // commit would then take the aborted records along.
+    // Checks the deadline before the transaction begins, because an abort is unsafe: a stalled
+// broker can lose the abort marker, and the next commit would include the aborted records.
     if (time().isAfter(outbox.deadline())) {
       throw new AppendRefusedException("a command has missed its deadline", null);
     }
@@ -265,7 +265,8 @@ public final class KafkaJobJournal implements JobJournal {
       firstAppended = Math.min(firstAppended, at.offset());
       lastAppended = at.offset();
       datedMillis = at.timestamp();
-      // Not now: a broker with a slow disk answers long after it has dated the record.
+      // Uses the transaction's start, because a broker with a slow disk responds long after it has
+// set the record's timestamp.
       datedAtNanos = begin;
     }
   }

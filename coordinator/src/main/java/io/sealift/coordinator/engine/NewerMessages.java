@@ -43,7 +43,7 @@ final class NewerMessages {
   }
 
   /**
-   * Makes the task of a report wait. Otherwise it would look lost, and the site would repeat its
+   * Turns a report of a newer release into a {@code NEEDS_UPGRADE} failure, so that its task waits. Otherwise the task would look lost, and the site would repeat its
    * work again and again. Empty for a message without a task.
    */
   static Optional<ReportMessage> asFailure(

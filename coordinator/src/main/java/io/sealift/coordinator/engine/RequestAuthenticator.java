@@ -21,8 +21,7 @@ public interface RequestAuthenticator {
       throws MessageFormatException;
 
   /**
-   * The signature is right, but the access key may not do this now. A missing right is the cause,
-   * as a {@code RefusedException}.
+   * Thrown if the signature is valid, but the access key may not make this request now. If the key lacks a right, the cause is a {@code RefusedException}.
    */
   final class Denied extends MessageFormatException {
     private final String account;

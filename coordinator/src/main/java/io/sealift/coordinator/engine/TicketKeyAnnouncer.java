@@ -44,7 +44,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** Every site pays for each announcement, so a quiet cluster gets one in this many intervals. */
+  /** Every site downloads each announcement, so a quiet cluster gets one in this many intervals. */
   private static final int QUIET_INTERVALS = 6;
 
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -114,7 +114,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     return announcer;
   }
 
-  /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. */
+  /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. 
+ * @throws IOException if Kafka refuses the record, or does not accept it in time
+ */
   public void publish(DirectiveMessage message) throws IOException, InterruptedException {
     send(message.key(), codec.encode(message));
   }
@@ -159,7 +161,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   private void repeat() throws InterruptedException {
-    // After the address of a new agent, for example, which waits to hear the time.
+    // Announces early after any other directive. It may be the address of a new agent, which waits
+// to learn the coordinator's time.
     if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
       intervals = 0;
       announceAgain();

@@ -56,7 +56,7 @@ public final class UserEvents {
     return records;
   }
 
-  /** All producers read this refusal, and could guess a request token from the hash of its key. */
+  /** Removes the hash of the record's key from the refusal of an unauthenticated request. All producers can read that refusal, and could guess a request token from the hash. */
   private static JobEventMessage withoutKey(JobEventMessage refusal) {
     Map<String, Object> data = new HashMap<>(refusal.data());
     data.keySet().retainAll(Set.of("partition", "offset", "code", "reason"));

@@ -76,7 +76,7 @@ public final class ClusterGauges {
         .limit(MAX_PROBLEMS)
         .forEach(problem -> addAge(problem, now));
     for (RegionId region : view.regions()) {
-      // The engine counts. Without a zero before it, monitoring would miss the first increase.
+      // Register the engine's meters at zero, or Prometheus would miss their first increase.
       registry.counter(MetricNames.DAMAGE_FOUND, "region", region.value());
       registry.timer(MetricNames.QUEUE_WAIT, "region", region.value());
       for (Class<?> end :
@@ -168,7 +168,7 @@ public final class ClusterGauges {
     rows.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
   }
 
-  /** A code without problems has a zero, so that an alert can end. */
+  /** Counts the problems by code and severity. Zeros are exported too, so that alerts can resolve. */
   private void addProblems(List<Problem> problems) {
     for (ProblemCode code : ProblemCode.values()) {
       for (Problem.Severity severity : Problem.Severity.values()) {

@@ -52,7 +52,7 @@ final class GaugeRows {
     add(name, "seconds", tags, value);
   }
 
-  /** Adds whole seconds, never less than 0. */
+  /** Adds the time between two instants in whole seconds, or 0 if it is negative. */
   void between(String name, Tags tags, Instant from, Instant to) {
     seconds(name, tags, Math.max(0, Duration.between(from, to).toSeconds()));
   }

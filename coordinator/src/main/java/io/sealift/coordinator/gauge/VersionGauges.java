@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** Gauges of the regions and hosts that lack a version. Used by one thread at a time. */
 final class VersionGauges {
-  /** For regions, and again for hosts. The counts of each region include the others. */
+  /** The limit of series that name a missing version, for regions and for hosts each. The counts per region are not limited. */
   private static final int MAX_NAMED = 200;
 
   /** A region or a host lacks this version. The host is empty for the region itself. */
@@ -92,7 +92,7 @@ final class VersionGauges {
     addOldest(hosts, now);
   }
 
-  /** A host may keep one image in several places, but a series must be unique. */
+  /** Adds a series for each of the oldest missing versions. Skips duplicates, which occur if a host keeps one image in several places. */
   private void addOldest(List<Gap> gaps, Instant now) {
     Set<Tags> named = new HashSet<>();
     for (Gap gap : gaps.stream().sorted(Comparator.comparing(Gap::since)).toList()) {
@@ -132,7 +132,7 @@ final class VersionGauges {
     return Optional.of(new Backlog(region, oldest.get(), latest));
   }
 
-  /** An absent region has the bytes of the latest version, but may still serve a withdrawn one. */
+  /** Finds a rollback that an absent region has missed, so that it may serve a withdrawn version. */
   private static Optional<Backlog> missedRollback(NamedVersions named, RegionId region) {
     Optional<Instant> unheard =
         RegionAbsence.of(named.state(), region)
@@ -151,8 +151,10 @@ final class VersionGauges {
                                 .in(version.id(), region)
                                 .filter(Image::isFinished)
                                 .isPresent());
-    return unheard
-        .filter(any -> hasWithdrawn)
+    if (!hasWithdrawn) {
+return Optional.empty();
+}
+return unheard
         .map(
             since ->
                 new Backlog(
@@ -161,7 +163,7 @@ final class VersionGauges {
                     named.latest().map(latest -> new Gap(region, "", latest.id(), since))));
   }
 
-  /** The sequence of a decision is its time in seconds. */
+  /** The time of the name's last decision. A decision's sequence number is its epoch second. */
   private static Optional<Instant> lastDecision(NamedVersions named) {
     return NameRecord.of(named.state(), named.id())
         .decided()
@@ -195,7 +197,7 @@ final class VersionGauges {
     }
     return firstCreated(
             named, named.releasedAfter(named.id().version(has)).stream().map(named.id()::version))
-        // The host must go back.
+        // Without a newer release, the host is behind because of a rollback.
         .or(() -> lastDecision(named))
         .orElseGet(() -> named.createdAt(latest));
   }

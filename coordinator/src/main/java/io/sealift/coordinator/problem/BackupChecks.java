@@ -17,7 +17,7 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Adds the problems. Each of the branches could keep the backup of the head office. */
+  /** Adds the backup problems. {@code branches} are the regions that could keep the head office's backup. */
   static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
@@ -69,7 +69,7 @@ final class BackupChecks {
     return Optional.empty();
   }
 
-  /** A site's backup is its key ring, so it also needs the keys. */
+  /** Matches the site's findings with these codes or about its keys, as its backup is its key ring. */
   private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
@@ -82,7 +82,7 @@ final class BackupChecks {
         .orElse(Causes.NONE);
   }
 
-  /** A region has these states only together with the head office, so they are one problem. */
+  /** Reports unsent, local or disabled backups once for the cluster, because a region is in these states only when the head office is. */
   private static Optional<Finding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {

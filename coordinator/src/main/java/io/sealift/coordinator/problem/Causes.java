@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The rule that makes one problem of one cause. Each check says which findings would explain its
+ * Groups findings under their root causes, so that one cause shows as one problem. Each check says which findings would explain its
  * own. A finding becomes a consequence only if all its parts are explained, so an offline site
  * never hides a second reason.
  */
 final class Causes {
-  /** For a part that no other finding can explain. */
+  /** Matches no finding. It marks a part of a problem that no other finding can explain. */
   static final Predicate<Finding> NONE = any -> false;
 
   private Causes() {}
@@ -65,7 +65,7 @@ final class Causes {
         .toList();
   }
 
-  /** Each step leaves out its own finding, so findings that explain each other cannot loop. */
+  /** Finds a finding's root causes. Each recursion excludes its own finding, which prevents cycles. */
   private static Set<Finding> roots(Finding finding, List<Finding> candidates) {
     Set<Finding> roots = new HashSet<>();
     for (Predicate<Finding> part : finding.parts()) {

@@ -62,7 +62,7 @@ final class ClusterChecks {
                       ProblemCode.CLOCK_WRONG, region, "The clock of %s differs".formatted(region))
                   .detail(message)
                   .in(region)
-                  // A clock that is right differs by as much as the coordinator's has jumped.
+                  // The coordinator's jump explains the skew only if the two cancel out.
                   .causedBy(
                       isLarge(error.plus(jump))
                           ? Causes.NONE
@@ -188,17 +188,14 @@ final class ClusterChecks {
       }
     } else {
       finding.since(certificate.warnsFrom());
-      certificate
-          .region()
-          .filter(any -> certificate.renews())
-          .ifPresent(region -> finding.causedBy(Causes.in(region, ProblemCode.NO_AGENT)));
+      if (certificate.renews()) {
+certificate.region().ifPresent(region -> finding.causedBy(Causes.in(region, ProblemCode.NO_AGENT)));
+}
     }
     certificate.region().ifPresent(finding::in);
-    certificate
-        .region()
-        .filter(region -> certificate.renews() && certificate.expiresAt().isBefore(now))
-        .ifPresent(
-            region -> finding.remedy(Remedy.of("to join the machine again", "region add", region)));
+    if (certificate.renews() && certificate.expiresAt().isBefore(now)) {
+certificate.region().ifPresent(region -> finding.remedy(Remedy.of("to join the machine again", "region add", region)));
+}
     return finding;
   }
 
@@ -229,7 +226,7 @@ final class ClusterChecks {
                 closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
   }
 
-  /** A hub helps only if some region reaches the source. */
+  /** Describes a closed link. Suggests a hub only if some region can reach the source. */
   private static Finding closedLink(Closed link, Set<AccountId> owners, boolean isReached) {
     String message =
         "Copies wait, because %s. Open that port or repair the path, or %s."

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Whether this coordinator and its Kafka work. Every caller sees these problems. Thread-safe. */
 public final class CoordinatorHealth {
-  /** A takeover or a new region disturbs for a shorter time, and needs no person. */
+  /** How long the coordinator may be not ready without a problem. A failover or a new region takes less time. */
   private static final Duration DISTURBANCE = Duration.ofSeconds(30);
 
   private static final String CHANGES = "the last change";
@@ -34,7 +34,7 @@ public final class CoordinatorHealth {
     this.shortage = shortage;
   }
 
-  /** A disk that is almost full is no reason, because users must still be able to delete. */
+  /** Returns why the coordinator cannot take requests. A nearly full Kafka disk does not count, because users must still be able to delete. */
   public Optional<String> whyNotReady() {
     return failure.get().or(kafka::problem);
   }
@@ -54,10 +54,10 @@ public final class CoordinatorHealth {
                 });
   }
 
-  /** Adds its problems in front of the others. */
+  /** Inserts the problems of this coordinator and of Kafka at the front of the list. */
   synchronized void check(Instant now, List<Finding> found) {
     Optional<String> reason = whyNotReady();
-    notReadySince = reason.map(any -> notReadySince.orElse(now));
+    notReadySince = reason.isPresent() ? Optional.of(notReadySince.orElse(now)) : Optional.empty();
     Predicate<Finding> causes = Causes.any(ProblemCode.KAFKA_DISK_FULL).or(Finding::cutsOffAll);
     if (kafka.isUnreachable()) {
       found.add(
@@ -84,7 +84,7 @@ public final class CoordinatorHealth {
         .ifPresent(full -> found.add(0, full));
   }
 
-  /** Whether other problems may be missing from a list that has this one. */
+  /** Whether this problem is an outage during which other problems may go undetected. */
   static boolean blinds(Problem problem) {
     return Stream.concat(
             Stream.of(problem.code()),

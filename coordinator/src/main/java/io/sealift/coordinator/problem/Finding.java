@@ -82,13 +82,13 @@ final class Finding {
     return parts;
   }
 
-  /** Below some causes, other words replace the message and the detail. */
+  /** Sets a text that replaces the message and the detail when this finding is listed under a cause. */
   Finding wordedBelow(Function<Finding, Optional<String>> byCause) {
     wording = byCause;
     return this;
   }
 
-  /** Says that no agent can be heard: in its region, or in all if it has none. */
+  /** Marks this finding as cutting off the agents of its region, or all agents if it has no region. */
   Finding cuttingOff() {
     cutsOff = true;
     return this;
@@ -111,13 +111,13 @@ final class Finding {
     return this;
   }
 
-  /** The earliest of the given times counts. */
+  /** Sets when the problem began. Of several calls, the earliest time wins. */
   Finding since(Instant time) {
     since = time.isBefore(since) && !isDated ? time : since;
     return this;
   }
 
-  /** For a later stage of a problem, whose message would be wrong with the earlier start. */
+  /** Fixes the start time, for a later stage of a problem, such as a certificate that has now expired. */
   Finding exactlySince(Instant time) {
     since = time;
     isDated = true;
@@ -154,7 +154,7 @@ final class Finding {
         || (audience.test(caller) && !(caller.onlySeeds() && owner.isPresent()));
   }
 
-  /** A problem is as urgent as its most urgent consequence. Those come first. */
+  /** Returns the problem as this caller sees it. It is at least as urgent as its consequences, which are sorted by urgency. */
   Problem seenBy(Identity caller, List<Finding> consequences) {
     String headline = Headline.fitted(message);
     String whole =
@@ -164,12 +164,13 @@ final class Finding {
     boolean isUrgent = consequences.stream().anyMatch(one -> one.severity == Severity.NEEDS_PERSON);
     AccountId account = owner.orElse(caller.account());
     boolean isOwn = account.equals(caller.account());
+String printable = ForeignText.printable(whole.strip());
     return new Problem(
         code.name(),
         subject,
         Open.of(isUrgent ? Severity.NEEDS_PERSON : severity),
         ForeignText.printable(headline),
-        Optional.of(ForeignText.printable(whole.strip())).filter(text -> !text.isEmpty()),
+        printable.isEmpty() ? Optional.empty() : Optional.of(printable),
         since,
         until,
         remedy.map(own -> Permissions.remedyFor(caller, account, own)),
@@ -188,10 +189,10 @@ final class Finding {
         own.code(),
         subject,
         words.orElse(own.message()),
-        own.detail().filter(any -> words.isEmpty()),
+        words.isEmpty() ? own.detail() : Optional.empty(),
         until,
-        // The log of a site says nothing new once the cause of its silence is known.
-        own.remedy().filter(any -> code != ProblemCode.NO_AGENT),
+        // Drop the advice to read an offline site's log, because the cause is already known.
+        code == ProblemCode.NO_AGENT ? Optional.empty() : own.remedy(),
         region,
         own.image());
   }

@@ -23,11 +23,11 @@ import java.util.stream.Collectors;
 
 /** The problems of hosts that follow an image. Guarded by its {@link ProblemList}. */
 final class HostChecks {
-  /** The time for a host's next pass, its export and the platform's import. */
+  /** How long a host may lag: enough for its next pass, its export and the platform's import. */
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * By key and version, in {@code EngineTime}. A restart of the coordinator only delays a problem.
+   * Since when each host is behind, by its key and version, in {@code EngineTime}. A restart of the coordinator only delays a problem.
    */
   private Map<String, Instant> behindSince = Map.of();
 
@@ -46,7 +46,7 @@ final class HostChecks {
       FollowerState now = host.lastKnownState(state);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
-      // Time stops with an absence: it neither starts nor ends the problem of a host.
+      // A host's time stops while its site is absent, so an absence starts or ends no problem.
       Instant time = host.knownUntil(state);
       boolean isLate =
           host.report().error().isPresent() && !(isAbsent && host.heardAt().isAfter(time));
@@ -95,7 +95,7 @@ final class HostChecks {
     return hosts.size() > 1 ? hosts.size() + " hosts" : "host " + hosts.get(0).report().host();
   }
 
-  /** Also counts the hosts of an absent site. Otherwise a site could hide them by going silent. */
+  /** Reports hosts with a withdrawn version, including the hosts of an absent site. Otherwise a site could hide them by going silent. */
   private static void checkWithdrawn(ClusterState state, List<Finding> found) {
     state.all(Follower.class, Follower.KIND).stream()
         .filter(host -> host.hasWithdrawn(state))
@@ -170,7 +170,7 @@ final class HostChecks {
                   subject,
                   "%s has no report from %s".formatted(image, briefly(hosts)))
               .detail(message.formatted(who, image))
-              // The keys of hosts wait for the confirmation too.
+              // An unconfirmed restore explains the silence: it suspends the hosts' access keys.
               .causedBy(
                   Restore.isUnconfirmed(state)
                       ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
@@ -203,7 +203,7 @@ final class HostChecks {
         finding.causedBy(
             Causes.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
       }
-      // These hosts have all that they can get, but would miss the next version.
+      // Only a warning if no host is behind: they fail, but have missed no version yet.
       finding = lacking.isPresent() ? finding : finding.warning();
     }
     return forTheirAccount(finding, hosts);
@@ -212,8 +212,8 @@ final class HostChecks {
   private static Finding forTheirAccount(Finding finding, List<Follower> hosts) {
     Follower first = hosts.get(0);
     NameId nameId = first.nameId();
-    return finding
-        .ownedBy(first.account(), Optional.of(imageOf(first)).filter(nameId.name()::equals))
+    String image = imageOf(first);
+return finding.ownedBy(first.account(), image.equals(nameId.name()) ? Optional.of(image) : Optional.empty())
         .shownTo(
             caller ->
                 caller.account().equals(first.account())

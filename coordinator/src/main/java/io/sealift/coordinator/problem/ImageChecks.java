@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /**
  * The problems of an account's images. Other accounts do not see them.
  *
- * @param isLinkClosed for a source and a target
+ * @param isLinkClosed tests whether the link from a source region to a target region is closed
  */
 record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClosed) {
   private static final int MOST_NAMED = 10;
@@ -126,7 +126,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
         : String.join(", ", first);
   }
 
-  /** False for an expired or withdrawn version, and for one that the region has got again. */
+  /** Whether a lost image is still needed. False for an expired or withdrawn version, and for one that the region has got again. */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)
@@ -197,7 +197,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
                     "NEW_NAME")));
   }
 
-  /** An access key with a scope does not see it, because the images may be outside the scope. */
+  /** Creates a finding for the images' owner. Scoped keys do not see it, because the images may be outside their scope. */
   private static Finding owned(
       ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
     String names =

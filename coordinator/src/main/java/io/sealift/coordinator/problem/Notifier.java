@@ -23,10 +23,10 @@ import java.util.Optional;
 public final class Notifier {
   private static final Duration LASTING = Duration.ofMinutes(5);
 
-  /** Between two messages to a webhook, and from the end of a problem to its message. */
+  /** The minimum delay between two messages to a webhook, and before a problem's end is announced. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
-  /** A lasting problem that returns within this time has to stay away so long before it ends. */
+  /** Hysteresis: a problem that recurs within this time is flapping, and ends only after being absent for this long. */
   private static final Duration FLAPPING = Duration.ofHours(1);
 
   private static final Duration RETRIES = Duration.ofDays(1);
@@ -84,7 +84,7 @@ public final class Notifier {
   }
 
   private void observe(List<Problem> problems, Instant steady) {
-    // After a start or an outage, a missing problem may only be unnoticed yet.
+    // Announce no ends after a start or an outage, because problems may still be undetected.
     if (lastRound.equals(Instant.MIN) || problems.stream().anyMatch(CoordinatorHealth::blinds)) {
       noEndBefore = steady.plus(LASTING);
     }
@@ -94,7 +94,7 @@ public final class Notifier {
       boolean flaps = old.flaps() || (!goesOn && old.hasLasted());
       sightings.put(key, new Sighting(goesOn ? old.first() : steady, steady, flaps));
     }
-    // A consequence has not ended. It is announced only if it outlasts its cause by LASTING.
+    // Keep consequences open, but announce one only if it outlasts its cause by LASTING.
     problems.stream()
         .flatMap(problem -> problem.consequences().stream())
         .map(one -> one.code() + " " + one.subject())
@@ -132,7 +132,7 @@ public final class Notifier {
     return hook.withAnnounced(List.copyOf(open)).queue(news, List.of());
   }
 
-  /** Any host can cause problems of some codes at will, which must not silence all others. */
+  /** Limits announced problems in total and per code, so that a host cannot crowd out other problems. */
   private static boolean hasRoom(List<Problem> open, Problem next) {
     return open.size() < Webhook.MOST
         && open.stream().filter(one -> one.code().equals(next.code())).count() < Webhook.MOST / 4;

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 
 /** Runs all checks, and remembers since when each problem has lasted. Thread-safe; has a thread. */
 public final class ProblemList implements AutoCloseable {
-  /** The checks also run without requests, so that the start of a problem is known this exactly. */
+  /** The period of the background checks, and so the precision of a problem's start time. */
   private static final Duration INTERVAL = Duration.ofSeconds(10);
 
   private final ClusterView view;
@@ -38,7 +38,7 @@ public final class ProblemList implements AutoCloseable {
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Schedule timer = new Schedule("problems");
 
-  /** The parts of this coordinator whose state is not in the journal. */
+  /** The components of this coordinator that keep state outside the journal. */
   public record OwnParts(
       ClusterCertificates certificates, ClusterBackups backups, CoordinatorHealth health) {}
 

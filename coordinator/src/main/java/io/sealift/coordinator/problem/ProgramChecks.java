@@ -18,9 +18,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Sites and hosts whose release of Sealift does not fit the head office. They share their problems,
- * because one upgrade can affect thirty machines at once.
+/** Finds sites and hosts with a Sealift release that does not fit the head office's. They are grouped into few problems, because one upgrade can affect thirty machines at once.
  */
 final class ProgramChecks {
   private static final int MOST_NAMED = 3;

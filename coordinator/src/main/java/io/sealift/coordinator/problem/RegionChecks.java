@@ -29,13 +29,13 @@ import java.util.stream.Stream;
 /** The problems of a region's agents, store and keys. Every caller that may use it sees them. */
 record RegionChecks(
     ClusterState state, RegionJson region, boolean isAtHeadOffice, List<Finding> found) {
-  /** The alert SealiftStoreNearlyFull has the same limit. */
+  /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
   private static final double NEARLY_FULL = 0.1;
 
-  /** A trial has no command that starts one agent. */
+  /** Extra advice for trial clusters, which have no command that starts a single agent. */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
-  /** A change reaches a connected site sooner, so it causes no problem. */
+  /** How long a site may lag without a problem. A change reaches a connected site sooner. */
   private static final Duration PROPAGATION = Duration.ofSeconds(10);
 
   void run(LiveAgents agents, Instant now) {
@@ -47,7 +47,7 @@ record RegionChecks(
       agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
-    // A key changes in the site's ring first, so the view does not show its pending withdrawal.
+    // Pending key withdrawals also count as lag. The view lacks them until the site's ring changes.
     Optional<KnownViews.Behind> lag =
         Stream.concat(
                 agents.views().behind(region.region(), now).stream(),
@@ -119,15 +119,13 @@ record RegionChecks(
                         : Causes.NONE))
         .wordedBelow(
             cause ->
-                Optional.of(
-                        region.region()
-                            + " is behind: releases, rollbacks and disabled keys do not reach it")
-                    .filter(any -> region.agents() == 0))
+                region.agents() == 0 ? Optional.of(region.region() + " is behind: releases, rollbacks and disabled keys do not reach it")
+                    : Optional.empty())
         .since(behind.since())
         .warning();
   }
 
-  /** Either machine can be the copy, because the copy may have started first. */
+  /** Reports two machines with one agent id. Either can be the clone, as it may have started first. */
   private void cloned(AgentMessage.IdClaimed second) {
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
         .detail(
@@ -143,7 +141,7 @@ record RegionChecks(
 
   private void noAgent() {
     RegionId id = region.region();
-    // The journal learns of the store from the region's first agent.
+    // An added region without a store record has never had an agent.
     if (RegionStore.of(state, id).isEmpty()
         && Region.of(state, id).filter(own -> own.status() == Region.Status.ADDED).isPresent()) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")
@@ -251,7 +249,7 @@ record RegionChecks(
     }
   }
 
-  /** The only place in the message is for the region's name. */
+  /** Adds a finding for this region. The message has one {@code %s}, for the region's name. */
   private Finding add(ProblemCode code, String message) {
     Finding finding =
         new Finding(code, region.region(), message.formatted(region.region()))

@@ -60,13 +60,8 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     List<RegionId> lacking = copies.named().lacking(version, copies.rule().awaited(state));
     Map<RegionId, Blocked> late = new TreeMap<>();
     List<RegionId> sources = holders(version, copies.named());
-    Optional<Blocked> noSource =
-        Optional.of(new Blocked("each region that has it is offline", false))
-            .filter(
-                any ->
-                    !sources.isEmpty()
-                        && sources.stream()
-                            .allMatch(source -> RegionAbsence.of(state, source).isPresent()));
+    boolean areAllOffline = !sources.isEmpty() && sources.stream().allMatch(source -> RegionAbsence.of(state, source).isPresent());
+Optional<Blocked> noSource = areAllOffline ? Optional.of(new Blocked("each region that has it is offline", false)) : Optional.empty();
     for (RegionId region : lacking) {
       copies.holdUp(version, region).or(() -> noSource).ifPresent(why -> late.put(region, why));
     }
@@ -79,13 +74,10 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     Finding finding =
         ofRule(ProblemCode.RELEASE_BLOCKED, "waits for", version, late)
             .until(
-                ends.stream()
-                    .max(Comparator.naturalOrder())
-                    .filter(any -> ends.size() == late.size()))
+                ends.size() == late.size() ? ends.stream().max(Comparator.naturalOrder()) : Optional.empty())
             .wordedBelow(
                 cause ->
-                    Optional.of(version + " waits for it")
-                        .filter(any -> cause.code == ProblemCode.NO_AGENT))
+                    cause.code == ProblemCode.NO_AGENT ? Optional.of(version + " waits for it") : Optional.empty())
             .remedy(Remedy.of("to release it now", "image release", version, "--force"));
     late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
     return Optional.of(finding);
@@ -112,7 +104,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
         .or(Restore.holds(state, region) ? Causes.any(ProblemCode.RESTORE_COMPARING) : Causes.NONE);
   }
 
-  /** An offline site explains no stuck rule: the rule still needs a user when the site returns. */
+  /** Describes a rule that needs a user. An offline site is never its cause, because the rule stays stuck when the site returns. */
   private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, NamedVersions named) {
     Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
     Finding finding =
@@ -175,7 +167,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     return new Finding(code, nameId, "%s %s %s".formatted(version, verb, where))
         .detail(reasons)
         .ownedBy(nameId.account(), Optional.of(nameId.name()))
-        // A key that pushes waits for releases. A key that pulls sees only its own regions.
+        // A push key sees all regions, as it waits for releases. A pull key sees only its own.
         .shownTo(
             caller ->
                 caller.account().equals(nameId.account())

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The problems of a name whose versions lack signatures. */
+/** Finds versions that lack the signature which their rule requires. */
 final class SignatureChecks {
   private SignatureChecks() {}
 
-  /** Returns the more urgent one. The name must have a rule. */
+  /** Returns the name's most urgent signature problem. The name must have a rule. */
   static Optional<Finding> of(NamedVersions named) {
     NameId id = named.id();
     return refused(named)
@@ -29,7 +29,7 @@ final class SignatureChecks {
   }
 
   /**
-   * A CI job has lost its signing key, or somebody else has its access key. So releasing a later
+   * Reports imports that are held back as unsigned. Either a CI job has lost its signing key, or its access key is stolen. So releasing a later
    * version does not end this problem, but disabling that access key does.
    */
   private static Optional<Finding> refused(NamedVersions named) {
@@ -43,7 +43,7 @@ final class SignatureChecks {
       return Optional.empty();
     }
     Version newest = unsigned.get(0);
-    // The owner did build a replayed version, and must not be advised to sign it.
+    // Detect a replay of an old build. The owner would recognize it, but must not sign it.
     Optional<Version> repeated =
         named.equalTo(newest).stream()
             .filter(
@@ -81,8 +81,7 @@ final class SignatureChecks {
             .remedy(remedy));
   }
 
-  /**
-   * It was released before the rule had its present keys, and a rollback may have returned to it.
+  /** Reports an unsigned latest version. It was released before the rule had its present keys, and a rollback may have returned to it.
    */
   private static Optional<Finding> latest(NamedVersions named) {
     return named

@@ -31,7 +31,7 @@ import javax.net.ssl.SSLException;
 
 /** Seals URLs, and posts messages to them. No other class sees a whole URL. Thread-safe. */
 public record WebhookClient(SecretSealer sealer, IdSource ids) {
-  /** Shorter than the command line waits for the result of a test. */
+  /** The timeout of a delivery. It must be shorter than the command line's wait for a test. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private static final int MOST_EVENTS = 10;
@@ -41,10 +41,13 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static final int MAX_ANSWER_BYTES = 1 << 20;
 
-  /** The JDK would silently drop a user and a password. */
+  /** The accepted URLs. They have no user and password, which would be dropped silently. */
   private static final Pattern URL =
       Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
 
+/** Creates a webhook record with its URL sealed.
+ * @throws RefusedException with {@code INVALID} unless it is an HTTP or HTTPS URL without user and password
+ */
   public Webhook create(String url) {
     Matcher parts = URL.matcher(url);
     try {
@@ -54,12 +57,12 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
             id, parts.group(1), sealer.seal(id, url), List.of(), List.of(), Optional.empty());
       }
     } catch (URISyntaxException e) {
-      // Its message contains the secret.
+      // The exception is dropped, because its message contains the secret URL.
     }
     throw RefusedException.invalid("url", "must be http(s)://HOST/PATH, without user or password");
   }
 
-  /** Returns the reason if the message has not arrived. */
+  /** Posts the events to the webhook. Completes with the reason of a failure, or empty on success. */
   public CompletableFuture<Optional<String>> post(Webhook hook, List<Event> events) {
     Optional<URI> url = sealer.unseal(hook.webhookId(), hook.sealedUrl()).map(URI::create);
     if (url.isEmpty()) {
@@ -70,7 +73,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     return send(url.get(), body)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
         .thenApply(WebRequest.Reply::status)
-        .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
+        .thenApply(status -> status / 100 == 2 ? Optional.<String>empty() : Optional.of("HTTP status " + status))
         // The exception's own message may repeat the URL.
         .exceptionally(
             e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
@@ -96,10 +99,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
   }
 
-  /**
-   * Returns a problem as a webhook gets it. Every chat has its own markup, and receivers pass
-   * events on. So no escaping is safe for all, and the words of sites and hosts stay in {@code
-   * status}.
+  /** Shortens a problem for a webhook, and removes untrusted text of sites and hosts, because no escaping is safe for every chat's markup. {@code sealift status} still shows that text.
    */
   static Problem brief(Problem problem) {
     return problem
@@ -120,7 +120,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
-  /** Consequences take the place of the detail, which {@code status} has. */
+  /** Formats the message for a new problem: its consequences if it has any, and otherwise its detail. */
   private static String began(Problem problem) {
     Stream<String> more =
         problem.consequences().isEmpty()
@@ -131,8 +131,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
   }
 
-  /**
-   * Hosts and agents choose their names and addresses, and a chat makes a link of "fix.example".
+  /** Stops chats from turning untrusted host names such as "fix.example" into links.
    */
   private static String withoutLinks(String text) {
     return text.replaceAll("\\.(?=\\p{L})", ".\u200b");

@@ -40,7 +40,7 @@ final class AttemptTrack {
       bytesBySecond.put(second, bytesDone);
       bytesBySecond.tailMap(second, false).values().removeIf(later -> later <= bytesDone);
     }
-    // The last step stays, also if it is older than the window.
+    // Drop samples outside the window, but keep two of them to know the last gain.
     while (bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS).size() > 2) {
       bytesBySecond.pollFirstEntry();
       hasForgotten = true;

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * after a day. Thread-safe.
  */
 public final class KnownDiagnoses {
-  /** A site can invent agents, and can report without a pause. */
+  /** The limit of diagnoses per region, because a hostile site can invent any number of agents. */
   private static final int MOST_AGENTS = 8;
 
   private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
@@ -120,7 +120,7 @@ public final class KnownDiagnoses {
         Open.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
   }
 
-  /** Must be called after the journal is read, and before the first message. */
+  /** Loads the diagnoses from the directory, and saves them there until the result is closed. Must be called after the journal is read, and before the first message. */
   public AutoCloseable keepIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {
       try {

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The view that each site should serve, and the views that its agents report. Thread-safe. */
 public final class KnownViews {
-  /** Enough for a round trip on a slow link. A user waits this long for a site that is cut off. */
+  /** How long a request waits for sites to confirm a view: enough for a round trip on a slow link. */
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-  /** A host tries its agents in turn. */
+  /** The limit of agents listed for a site, because a host tries them one after another. */
   private static final int LISTED_AGENTS = 8;
 
   /** An agent counts as gone when the others of its region have outlived it by this time. */
@@ -48,7 +48,7 @@ public final class KnownViews {
    */
   public record Behind(String reason, Instant since) {}
 
-  /** Without an id, the site keeps its last view for this reason. */
+  /** The view that a site should serve, or else the reason why it keeps its last view. */
   private record Wanted(Optional<String> viewId, Optional<String> whyKept, Instant since) {}
 
   private record Report(ViewApplied view, Instant at) {}
@@ -85,7 +85,7 @@ public final class KnownViews {
     want(region, Optional.of(viewId), Optional.empty(), now);
   }
 
-  /** The site gets no view now. Without a reason, it has never had an agent. */
+  /** Records that the site keeps its last view. The reason is empty if it has never had an agent. */
   public synchronized void keeps(RegionId region, Optional<String> reason, Instant now) {
     want(region, Optional.empty(), reason, now);
   }
@@ -96,9 +96,9 @@ public final class KnownViews {
     wanted.put(region, new Wanted(viewId, whyKept, since));
   }
 
-  /** Empty if the site has applied all changes that this coordinator knows. */
+  /** Returns why the site lags, or empty if it has applied all changes that this coordinator knows. */
   public synchronized Optional<Behind> behind(RegionId region, Instant now) {
-    // A site that has an outdated wanted view may still lack a withdrawal.
+    // If the wanted view itself is stale, a site that has it may still lack a withdrawal.
     return behindWanted(region, now)
         .or(
             () ->
@@ -122,10 +122,12 @@ public final class KnownViews {
     Optional<ViewApplied> lacking =
         serving.stream().filter(agent -> !agent.viewId().equals(Optional.of(viewId))).findFirst();
     if (!agents.isAlive(region, now)) {
-      return agents
-          .needsUpgrade(region, now)
+      if (!serving.isEmpty() && lacking.isEmpty()) {
+return Optional.empty();
+}
+return agents.needsUpgrade(region, now)
           .or(() -> Optional.of("it has no contact with the head office"))
-          .filter(any -> serving.isEmpty() || lacking.isPresent());
+          ;
     }
     if (!isAwaited(region, now) && lacking.filter(agent -> runs(agent, now)).isPresent()) {
       return Optional.of(
@@ -183,7 +185,7 @@ public final class KnownViews {
     return isAwaited(region, now) && !isWorthWaiting(region, now);
   }
 
-  /** A site that never confirms must not delay every command. */
+  /** Whether the site has lagged only briefly. A site that never confirms must not delay every command. */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
     return isAwaited(region, now)
         && behind(region, now)
@@ -217,7 +219,7 @@ public final class KnownViews {
     return answer.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Must be called before the first {@link #answer}. Until then, no caller waits. */
+  /** Signals that a publisher will call {@link #answer}. Until then, {@link #applied} does not wait. */
   public synchronized void followed() {
     isFollowed = true;
   }
@@ -227,7 +229,7 @@ public final class KnownViews {
     return questions;
   }
 
-  /** Says that the wanted views are those of this time, when this many questions had been asked. */
+  /** Records that the views were just computed, and completes those of the first {@code asked} calls of {@link #applied} that no longer wait for a site. */
   public void answer(long asked, Instant now) {
     synchronized (this) {
       computedAt = Optional.of(now);

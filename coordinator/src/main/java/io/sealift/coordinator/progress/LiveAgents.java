@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The agents that were heard recently, and which of them should answer a call. */
+/** The agents that were heard recently, and which of them should answer a roll call. */
 public final class LiveAgents extends AgentRegistry {
-  /** Longer than a restart of an agent or of this coordinator takes. */
+  /** A region is away after this silence, which exceeds a restart of an agent or this coordinator. */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
   private record Claim(IdClaimed message, Instant at, boolean isGranted) {
@@ -86,8 +86,10 @@ public final class LiveAgents extends AgentRegistry {
         find(name)
             .filter(heard -> isTaken && heard.at().isAfter(last.at))
             .map(heard -> heard.agent().ownEndpoint().orElse(heard.agent().controlEndpoint()));
-    return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt))
-        .filter(any -> isGranted || heldAt.isPresent());
+    if (!isGranted && heldAt.isEmpty()) {
+return Optional.empty();
+}
+return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt));
   }
 
   /**
@@ -107,7 +109,7 @@ public final class LiveAgents extends AgentRegistry {
         .toList();
   }
 
-  /** A new owner of the engine knows only the agents that register from now on. */
+  /** Records a change of the engine's owner. It triggers roll calls, because the new owner knows only the agents that register from now on. */
   public synchronized void engineClaimed(Instant now) {
     ownedSince = now;
   }
@@ -143,7 +145,7 @@ public final class LiveAgents extends AgentRegistry {
       removed(region.region());
       diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
-      // The time may be from a clock that was ahead.
+      // Cap the time at now, because it may come from a clock that was ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
     } else {
       added(region.region(), now);

@@ -37,11 +37,10 @@ public final class ProgressAggregator {
   private static final int MAX_ENDED = 1_000;
   private static final int ALMOST = 99;
 
-  /** An agent reports an upload only while its client is connected. */
+  /** An upload is abandoned after this time without a report. Reports stop when its client leaves. */
   private static final Duration UPLOAD_CLOSED = Duration.ofSeconds(15);
 
-  /**
-   * A lost link closes no connection. This is longer, because a slow link needs time for a block.
+  /** An upload is also abandoned after this time without progress, because a lost link closes no connection. The time allows for one block on a slow link.
    */
   private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
 
@@ -179,7 +178,7 @@ public final class ProgressAggregator {
         percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(left));
   }
 
-  /** An upload has no tasks. Its agent gives each segment an id like that of one. */
+  /** Sums the finished and the reported bytes. An upload has no tasks, so its agent reports each segment under a made-up task id. */
   private static long bytesDone(
       ClusterState state, TargetCopy target, @Nullable Entry entry, Map<TaskId, Long> reported) {
     long bytes = state.work().bytesDone(target, task -> reported.getOrDefault(task, 0L));

@@ -1,7 +1,6 @@
 /**
  * Calculates the progress of targets and tracks which agents are alive, from the agents' messages.
- * Only {@code ProgressFeed} does I/O. The APIs use the results. The engine decides without them, in
- * {@code job}.
+ * Only {@code ProgressFeed} reads Kafka. The APIs use the results. The engine decides without them.
  */
 @NullMarked
 package io.sealift.coordinator.progress;

@@ -151,28 +151,29 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     ImageProfile.Traits traits = profile.traits();
     Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();
+var holds = Hold.on(state, image.imageId());
     return new ImageJson(
         image.imageId(),
         image.region(),
         image.account(),
         sharedWith,
         name,
-        Optional.of(attributes.name()).filter(given -> !given.isEmpty() && !given.equals(name)),
+        attributes.name().isEmpty() || attributes.name().equals(name) ? Optional.empty() : Optional.of(attributes.name()),
         image.version().number(),
         image.digest(state),
         version.label(),
-        version.importedFrom().filter(file -> isOwn),
+        isOwn ? version.importedFrom() : Optional.empty(),
         traits.bootMode(),
         traits.architecture(),
         traits.platform(),
         attributes.description(),
         Open.of(unusable.map(Unusable::status).orElse(image.status())),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
-        Optional.of(version.has(Version.Status.WITHDRAWN)).filter(withdrawn -> withdrawn),
+        version.has(Version.Status.WITHDRAWN) ? Optional.of(true) : Optional.empty(),
         percent(state, image, now),
-        Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(key -> isOwn),
-        Optional.of(Open.of(image.keyReference())).filter(key -> isOwn && image.isEncrypted()),
-        Optional.of(true).filter(any -> !isOwn && image.isEncrypted()),
+        isOwn ? Optional.of(KeyAlias.nameOf(state, image.keyReference())) : Optional.empty(),
+        isOwn && image.isEncrypted() ? Optional.of(Open.of(image.keyReference())) : Optional.empty(),
+        !isOwn && image.isEncrypted() ? Optional.of(true) : Optional.empty(),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),
         attributes.resourceGroup(),
@@ -180,10 +181,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.source().map(Image.Source::region),
         image.source().map(Image.Source::imageId),
         isOwn ? Optional.of(Open.of(origin(state, image))) : Optional.empty(),
-        Optional.of(image.jobId()).filter(job -> isOwn),
-        Optional.of(Hold.on(state, image.imageId()))
-            .filter(holds -> isOwn && !holds.isEmpty())
-            .map(holds -> holds.stream().map(CatalogViews::hold).toList()),
+        isOwn ? Optional.of(image.jobId()) : Optional.empty(),
+        isOwn && !holds.isEmpty() ? Optional.of(holds.stream().map(CatalogViews::hold).toList()) : Optional.empty(),
         CatalogViews.signatures(
             version.signatures().stream()
                 .filter(
@@ -192,12 +191,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                             .build(state)
                             .filter(build -> each.isOf(version.id().statement(build)))
                             .isPresent()),
-            NameRecord.of(state, version.id().nameId()).rule().filter(rule -> isOwn)));
+            isOwn ? NameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
   }
 
-  /**
-   * Only the view knows that a region has no agent; the journal does not. So work with such an
-   * image is accepted, and waits.
+  /** Shows an available image as unreachable while its region has no agent. The journal lacks this status, so work with the image is still accepted, and waits.
    */
   private Optional<Unusable> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Fills the records of keys, snapshots, operations and shares from the state. */
+/** Converts keys, snapshots, operations and shares to the REST API's records. */
 public final class CatalogViews {
   private CatalogViews() {}
 
@@ -54,7 +54,7 @@ public final class CatalogViews {
         key.region(),
         Open.of(key.state()),
         key.version(),
-        Optional.of(known.missingVersions()).filter(versions -> !versions.isEmpty()),
+        known.missingVersions().isEmpty() ? Optional.empty() : Optional.of(known.missingVersions()),
         aliases,
         key.description(),
         key.createdAt(),
@@ -189,8 +189,7 @@ public final class CatalogViews {
    */
   static Optional<List<SignatureJson>> signatures(
       Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {
-    return Optional.of(
-            signatures
+    List<SignatureJson> described = signatures
                 .map(
                     each ->
                         new SignatureJson(
@@ -198,7 +197,7 @@ public final class CatalogViews {
                             rule.flatMap(own -> own.signerOf(each)).flatMap(PublisherKey::name),
                             each.text(),
                             each.armored()))
-                .toList())
-        .filter(some -> !some.isEmpty());
+                .toList();
+return described.isEmpty() ? Optional.empty() : Optional.of(described);
   }
 }

@@ -34,7 +34,7 @@ public final class FailureAdvice {
     return of(code).formatted(kind.canBeRetried() ? "retry this target" : "start a new job");
   }
 
-  /** Returns one sentence of advice. The way to try again belongs at its {@code %s}. */
+  /** Returns one sentence of advice. Its {@code %s}, if any, is a placeholder for how to retry. */
   static String of(FailureCode code) {
     return switch (code) {
       case KEY_NOT_FOUND ->

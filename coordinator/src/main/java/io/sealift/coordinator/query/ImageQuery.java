@@ -39,7 +39,7 @@ public record ImageQuery(
     Optional<KeyReference> keyId,
     Optional<ImageOrder> order,
     @JsonUnwrapped ListPage page) {
-  /** Returns the matching images. Only a filter or another order visits all of the account's. */
+  /** Returns the matching images. Only a filter or another order scans all images of the account. */
   List<Image> select(ClusterState state, AccountId account) {
     ImageIndex index = state.images();
     Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));

@@ -80,8 +80,7 @@ public record JobQuery(
   }
 
   /**
-   * Returns the matching jobs, newest first. Only a region or a search visits all of the account's.
-   * For paused ones, it returns all running ones.
+   * Returns the matching jobs, newest first. Only a region or a search scans all jobs of the account. For {@code PAUSED}, it returns all running jobs, which the caller must filter.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<JobState> states =

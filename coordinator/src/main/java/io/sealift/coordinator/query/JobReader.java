@@ -96,8 +96,8 @@ public final class JobReader {
         job.account(),
         Open.of(job.kind()),
         Open.of(job.state()),
-        Optional.of(true).filter(paused -> isPaused(state, job)),
-        Optional.of(true).filter(restartable -> isRestartable(state, job)),
+        isPaused(state, job) ? Optional.of(true) : Optional.empty(),
+        isRestartable(state, job) ? Optional.of(true) : Optional.empty(),
         version.map(id -> id.nameId().name()),
         version.map(VersionId::number),
         job.digest(state),
@@ -170,7 +170,7 @@ public final class JobReader {
   }
 
   /**
-   * A task keeps its outage until it ends, also while it copies again. A store may refuse each
+   * Whether moving data means that this outage is over, although its task keeps it until the end. A store may refuse each
    * segment at its end, so its outage is shown until an attempt gets further than the earlier ones.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {

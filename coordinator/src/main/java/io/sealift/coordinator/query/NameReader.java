@@ -78,7 +78,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
               NameJson whole =
                   json(
                       named,
-                      named.rule().filter(rule -> id.account().equals(named.viewer())),
+                      id.account().equals(named.viewer()) ? named.rule() : Optional.empty(),
                       query.versions().orElse(Integer.MAX_VALUE),
                       now);
               return scoped.map(limit -> limit.part(whole)).orElse(whole);
@@ -102,7 +102,8 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     List<Version> all = named.newestFirst().toList();
     Optional<Version> latest = named.latest();
     Stream<Version> candidate = all.stream().filter(each -> each.has(Version.Status.CANDIDATE));
-    return new NameJson(
+    List<FollowApi.FollowerJson> hosts = hosts(named);
+return new NameJson(
         named.id().name(),
         named.id().account(),
         latest.map(Version::number),
@@ -116,7 +117,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
             .sorted(Comparator.comparing(Version::number).reversed())
             .map(version -> json(named, ruled, version, latest.equals(Optional.of(version)), now))
             .toList(),
-        Optional.of(hosts(named)).filter(hosts -> !hosts.isEmpty()));
+        hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
   }
 
   private static List<FollowApi.FollowerJson> hosts(NamedVersions named) {
@@ -152,7 +153,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         now);
   }
 
-  /** Returns the versions that the bare name gives in regions that are behind. */
+  /** Returns each region's newest released version, which the bare name resolves to there. */
   private static Stream<Version> newestOfRegions(NamedVersions named, List<Version> newestFirst) {
     Map<RegionId, Version> found = new HashMap<>();
     newestFirst.stream()
@@ -178,9 +179,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
       regions.add(
           new NameJson.RuleRegion(
               region,
-              Optional.of(chosen)
-                  .filter(found -> !found.equals(KeyReference.DEFAULT))
-                  .map(Open::of),
+              chosen.equals(KeyReference.DEFAULT) ? Optional.empty() : Optional.of(Open.of(chosen)),
               KeyAlias.nameOf(state, key),
               rule.optional().contains(region),
               rule.leavesOut(state, region),
@@ -188,7 +187,8 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     }
     Map<String, Integer> keepIn = new TreeMap<>();
     rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
-    return new NameJson.Rule(
+    List<NameJson.TrustedKey> trusted = rule.trust().stream().map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name())).toList();
+return new NameJson.Rule(
         rule.allRegions(),
         regions,
         rule.keep(),
@@ -198,12 +198,8 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         rule.manual(),
         rule.transfer().map(Transfer::word),
         HeldName.isHeld(state, named.id()),
-        Optional.of(
-                rule.trust().stream()
-                    .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
-                    .toList())
-            .filter(keys -> !keys.isEmpty()),
-        Optional.of(rule.excluded()).filter(some -> !some.isEmpty()));
+        trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
+        rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()));
   }
 
   private VersionJson json(
@@ -245,7 +241,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         version.number(),
         named.digest(version.id()),
         version.label(),
-        version.importedFrom().filter(file -> named.viewer().equals(named.id().account())),
+        named.viewer().equals(named.id().account()) ? version.importedFrom() : Optional.empty(),
         Open.of(state(version, images)),
         isLatest,
         version.pinned() && named.viewer().equals(named.id().account()),
@@ -275,8 +271,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         .map(why -> "not deleted: " + why)
         .or(
             () ->
-                Optional.of("expired there, and is deleted after the grace period")
-                    .filter(text -> !kept.isExpired(image.version())));
+                kept.isExpired(image.version()) ? Optional.empty() : Optional.of("expired there, and is deleted after the grace period"));
   }
 
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
@@ -310,9 +305,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     RuleCopies.Step step = copies.step(version, region);
     Optional<Blocked> absence = copies.absence(version, region);
     if (step instanceof Blocked blocked) {
-      return absence
-          .filter(any -> !blocked.needsUser() && copies.named().in(version, region).isEmpty())
-          .or(() -> Optional.of(blocked));
+      return absence.isPresent() && !blocked.needsUser() && copies.named().in(version, region).isEmpty() ? absence : Optional.of(blocked);
     }
     if (absence.isPresent() && !(step instanceof RuleCopies.Present)) {
       return absence;
@@ -358,13 +351,11 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                         .flatMap(
                             job -> jobs.problem(state, new TargetId(job, image.region()), now)));
     List<Snapshot> disks = image.disks(state).toList();
-    Optional<Long> total =
-        Optional.of(
-                disks.stream()
+    long plainBytes = disks.stream()
                     .flatMap(disk -> disk.committed().stream())
                     .mapToLong(CommittedSnapshot::plainBytes)
-                    .sum())
-            .filter(bytes -> image.isFinished());
+                    .sum();
+Optional<Long> total = image.isFinished() ? Optional.of(plainBytes) : Optional.empty();
     long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
     // For an image that a rebuild has found, neither the job nor the transferred bytes are known.
     boolean isKnown =
@@ -387,7 +378,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         paused.map(NameReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
         paused.map(target -> true),
         total,
-        total.filter(bytes -> isKnown).map(bytes -> sent),
+        total.isPresent() && isKnown ? Optional.of(sent) : Optional.empty(),
         total.map(any -> shown.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
   }
 }

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Fills the records that describe the agents, store, keys and links of a region. */
+/** Builds the REST API's records that describe the agents, store, keys and links of a region. */
 public final class RegionViews {
   private static final int MAX_EXAMPLES = 10;
 
@@ -78,7 +78,7 @@ public final class RegionViews {
             first ->
                 new StoreJson(
                     Open.of(first.kind()),
-                    Optional.of(Quotation.value(first.location())).filter(any -> withLocation),
+                    withLocation ? Optional.of(Quotation.value(first.location())) : Optional.empty(),
                     first.singleAgentReason().map(why -> why.by(agents.get(0).region())),
                     firstProblem(agents, agent -> agent.storeStatus().problem()),
                     writeProblem(agents).map(WriteProblem::words)));
@@ -174,7 +174,7 @@ public final class RegionViews {
         scrub.everySeconds(),
         scrub.bytesPerSecond(),
         running,
-        scrub.dueAt(state).filter(due -> !running),
+        running ? Optional.empty() : scrub.dueAt(state),
         scrub.last().map(Scrub.Ended::endedAt),
         scrub.last().map(Scrub.Ended::unchecked).orElse(0L));
   }

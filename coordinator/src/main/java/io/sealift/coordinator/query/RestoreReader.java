@@ -73,10 +73,7 @@ public record RestoreReader(ClusterState state) {
                 .map(id -> held(new NamedVersions(state, id)))
                 .toList()
             : List.of(),
-        restore
-            .filter(found -> waitingSince.isPresent())
-            .map(found -> dropped(found))
-            .orElse(List.of()),
+        restore.isPresent() && waitingSince.isPresent() ? dropped(restore.get()) : List.of(),
         Optional.of(Revocations.recovered(state).map(RestoreReader::recovered).toList()),
         Optional.of(
             restore.filter(found -> !found.confirmed()).map(this::doubtful).orElse(List.of())));
@@ -104,14 +101,14 @@ public record RestoreReader(ClusterState state) {
         .toList();
   }
 
-  /** No site knows whether another region was removed. */
+  /** Whether the sites prove that a suspended grant was not revoked. Never true for a region, because no site knows whether another region was removed. */
   private boolean isProved(Restore restore, Suspended right) {
     return right instanceof Suspended.OfShare held
         ? isProved(restore, Optional.of(held.share().name(state)))
         : right instanceof Suspended.AccessKey && isProved(restore, Optional.empty());
   }
 
-  /** Whether the sites that keep a list have shown it, and nothing has dropped out of it. */
+  /** Whether the revocation list of a name, or of the access keys if it is empty, is complete: the sites that keep the list have reported, and it has dropped no entry. */
   private boolean isProved(Restore restore, Optional<NameId> name) {
     Collection<RegionId> holders =
         name.isEmpty()

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Checks all names with a rule in turns, because a read of the view must be short. Keeps the last
+ * Checks all names with a rule round-robin, in batches, because a read of the view must be short. Keeps the last
  * result of each name. Used by one thread at a time.
  *
  * @param <T> the result of a check that found something
  */
 public final class RuleScan<T> {
-  /** About the most versions that one turn looks at. */
+  /** The approximate limit of versions that one call of {@link #next} checks. */
   public static final int AT_ONCE = 1_000;
 
   private final Map<NameId, T> results = new TreeMap<>();

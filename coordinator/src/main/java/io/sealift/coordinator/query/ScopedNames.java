@@ -18,9 +18,7 @@ import java.util.stream.Stream;
  * for releases.
  */
 public record ScopedNames(AccessScope scope) {
-  /**
-   * An own name also shows before its rule has begun the first copy, so that a new host can wait
-   * for it.
+  /** Whether the key sees this name. A name of its own account is visible even before the rule's first copy, so that a new host can wait for it.
    */
   public boolean shows(NamedVersions named) {
     Stream<RegionId> present =
@@ -49,7 +47,7 @@ public record ScopedNames(AccessScope scope) {
         whole.owner(),
         whole.latest(),
         whole.versionCount() - whole.versions().size() + versions.size(),
-        whole.rule().filter(rule -> scope.allow() == KeyPermission.PUSH),
+        scope.allow() == KeyPermission.PUSH ? whole.rule() : Optional.empty(),
         List.of(),
         versions,
         whole
@@ -58,13 +56,13 @@ public record ScopedNames(AccessScope scope) {
             .filter(hosts -> !hosts.isEmpty()));
   }
 
-  // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
   private VersionJson part(VersionJson whole) {
     return whole.withRegions(
         whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
   }
 
-  private VersionCopy part(VersionCopy whole) {
+  // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
+private VersionCopy part(VersionCopy whole) {
     return scope.covers(whole.region())
         ? whole
         : new VersionCopy(

@@ -21,8 +21,7 @@ public record SnapshotQuery(
     Optional<KeyReference> keyId,
     @JsonUnwrapped ListPage page) {
   /**
-   * Returns the matching snapshots, newest first. Only a key or a search visits all of the
-   * account's.
+   * Returns the matching snapshots, newest first. Only a key or a search scans all snapshots of the account.
    */
   List<Snapshot> select(SnapshotIndex index, AccountId account) {
     List<Snapshot> snapshots =

@@ -13,7 +13,7 @@ public record TextSearch(@JsonValue String part) {
     part = part.strip().toLowerCase(Locale.ROOT);
   }
 
-  /** Only the beginning of a digest finds it, because any few hexadecimal digits occur in most. */
+  /** Matches a digest by prefix only, because a few hexadecimal digits occur in most digests. */
   boolean findsDigest(Supplier<Optional<String>> digest) {
     return part.contains("1-") && digest.get().filter(text -> text.startsWith(part)).isPresent();
   }

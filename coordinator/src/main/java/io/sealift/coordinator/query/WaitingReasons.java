@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Says why a target does not move. Only an upload does not continue by itself. */
+/** Explains why a target makes no progress. All waits but an abandoned upload end by themselves. */
 record WaitingReasons(
     ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
 

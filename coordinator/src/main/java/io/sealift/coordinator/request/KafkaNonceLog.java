@@ -47,8 +47,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_UNSENT = 10_000;
 
-  // The time of a request may differ from the clock in both directions, and the clocks of
-  // coordinators differ, too.
+  // How far back a start reads claims: the signature window in both directions, plus clock skew.
   private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);

@@ -53,7 +53,7 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
             version -> Stream.of(change.apply(version)).filter(Predicate.not(version::equals)));
   }
 
-  /** A false checksum would make an honest import of that file skip its download. */
+  /** Marks a version as untrusted, and drops the checksum of its imported file. A forged checksum would make an honest import of that file skip its download. */
   private static Version distrusted(Version version) {
     return version
         .withTrust(false)

@@ -27,6 +27,9 @@ import java.util.Optional;
 public record AccountResources(ClusterState state, AccountId account) {
   private static final String DEFAULT_GROUP = "default";
 
+/** Checks the account's role.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} if it is no administrator
+ */
   public void requireAdministrator() {
     if (state
         .account(account)
@@ -43,8 +46,9 @@ public record AccountResources(ClusterState state, AccountId account) {
   /**
    * Returns one of the account's images.
    *
-   * @param region the region that the image must be in, if the request names one
-   */
+   * @param region the region that the image must be in, if the request names one 
+ * @throws RefusedException with {@code NO_SUCH_IMAGE} if the account has no such image there
+ */
   public Image requireImage(Optional<String> region, String id) {
     return image(id)
         .filter(image -> region.isEmpty() || region.get().equals(image.region().value()))
@@ -59,6 +63,9 @@ public record AccountResources(ClusterState state, AccountId account) {
     return state.snapshot(id).filter(snapshot -> snapshot.account().equals(account));
   }
 
+/** Returns one of the account's snapshots.
+ * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the account has none with this id
+ */
   public Snapshot requireSnapshot(String id) {
     return snapshot(id)
         .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, "snapshotId", id));
@@ -97,6 +104,9 @@ public record AccountResources(ClusterState state, AccountId account) {
     return snapshot;
   }
 
+/** Returns one of the account's jobs.
+ * @throws RefusedException with {@code NOT_FOUND} if the job is unknown, archived or of another account
+ */
   public CopyJob requireJob(String id) {
     return state
         .job(id)
@@ -141,10 +151,7 @@ public record AccountResources(ClusterState state, AccountId account) {
       return KeyAlias.OF_REGIONS.getOrDefault(given, KeyReference.SERVICE);
     }
     String alias = given.startsWith(KeyAlias.PREFIX) ? given : KeyAlias.PREFIX + given;
-    String id =
-        state
-            .find(KeyAlias.class, KeyAlias.key(region, account, alias))
-            .filter(found -> state.key(given).isEmpty())
+    String id = state.key(given).isPresent() ? given : state.find(KeyAlias.class, KeyAlias.key(region, account, alias))
             .map(found -> found.keyId().value())
             .orElse(given);
     Optional<RegionKey> known = state.key(id);
@@ -214,7 +221,9 @@ public record AccountResources(ClusterState state, AccountId account) {
         .findFirst();
   }
 
-  /** Refuses a copy of the image to this region while another one is running. */
+  /** Checks that the account is not copying the image to this region already.
+ *
+ * @throws RefusedException with {@code COPY_RUNNING} if it is */
   public void requireNotCopied(String field, ImageId imageId, RegionId target) {
     copyOf(imageId, Optional.of(target))
         .ifPresent(

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 /** The rules for accounts, access keys and resource groups. */
 public record AccountRules(ClusterState state, AccountId caller) {
   /**
-   * Together with the next limit, this keeps an account small enough for one record of the journal.
+   * The most access keys of an account. Together with {@link #MAX_SCOPE_BYTES}, this keeps an account small enough for one record of the journal.
    */
   static final int MAX_KEYS = 250;
 
@@ -42,6 +42,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
   private static final int MAX_DESCRIPTION = 64;
   private static final Pattern GROUP = Pattern.compile("rg-[a-z0-9]{1,32}");
 
+/** Creates an account with its first access key.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR}, with {@code INVALID} for a malformed id, or with {@code CONFLICT} if the account or the key exists
+ */
   public CatalogChange create(CreateAccount request, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
     AccountId id;
@@ -58,6 +61,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
         id.value(), new Account(id, request.role(), List.of(stored(request.key())), now));
   }
 
+/** Adds an access key to an account.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR}, with {@code NOT_FOUND} for an unknown account, with {@code CONFLICT} if the key exists or the account has too many, or if the scope or description is invalid
+ */
   public CatalogChange addKey(AddAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
     Account account = account(request.accountId());
@@ -120,7 +126,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
     }
   }
 
-  /** Ignores deleted keys, and uses that another coordinator has just recorded. */
+  /** Records when access keys were last used. Ignores deleted keys, and uses that another coordinator has just recorded. */
   public static CatalogChange recordUses(ClusterState state, AccountCommand.RecordKeyUses request) {
     return new CatalogChange(
         "access keys",
@@ -132,8 +138,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
   }
 
   /**
-   * Enables, disables or deletes an access key. Refuses the change if no administrator could sign
-   * requests any more.
+   * Enables, disables or deletes an access key. 
+ *
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR}, with {@code NOT_FOUND} for an unknown account or key, with {@code INVALID} for a wrong successor, or with {@code CONFLICT} if no administrator could sign requests any more
    */
   public CatalogChange changeKey(ChangeAccessKey request) {
     new AccountResources(state, caller).requireAdministrator();
@@ -150,7 +157,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
       }
     }
     AccessKeyLegacy legacy = new AccessKeyLegacy(state, account.accountId(), request.accessKeyId());
-    // A theft may be noticed only after the key's deletion.
+    // A deleted key can still be disabled, to distrust its versions if a theft is noticed late.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")
@@ -182,6 +189,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
             : List.of(suspension));
   }
 
+/** Creates a resource group for the caller.
+ * @throws RefusedException if the id or name is malformed, or with {@code CONFLICT} if the group exists
+ */
   public CatalogChange createGroup(CreateGroup request, Instant now) {
     if (!GROUP.matcher(request.groupId()).matches()) {
       throw RefusedException.invalid(
@@ -195,6 +205,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
     return CatalogChange.of(request.groupId(), group);
   }
 
+/** Deletes one of the caller's resource groups.
+ * @throws RefusedException with {@code NOT_FOUND} for an unknown group, or {@code CONFLICT} if it is not empty
+ */
   public CatalogChange deleteGroup(DeleteGroup request) {
     String key = ResourceGroup.key(caller, request.groupId());
     if (state.find(key).isEmpty()) {
@@ -230,7 +243,9 @@ public record AccountRules(ClusterState state, AccountId caller) {
     }
   }
 
-  /** Refuses an unknown id. */
+  /** Returns the account with this id.
+ *
+ * @throws RefusedException with {@code NOT_FOUND} if there is none */
   public Account account(String id) {
     return state
         .account(id)

@@ -58,7 +58,7 @@ record BootFacts(VersionId version, Traits traits) {
   }
 
   /**
-   * Names the facts that other traits leave out, as {@code boot mode UEFI, platform Debian}.
+   * Lists the boot facts of this version that {@code other} lacks, such as {@code boot mode UEFI, platform Debian}.
    * Defaults need no mention.
    */
   Optional<String> missingIn(Traits other) {

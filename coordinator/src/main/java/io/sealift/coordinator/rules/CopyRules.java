@@ -84,6 +84,9 @@ public final class CopyRules {
     }
   }
 
+/** Checks a copy request, and returns its plan.
+ * @throws RefusedException for the first broken rule, for example with {@code NO_SUCH_IMAGE}, {@code NO_SUCH_KEY}, {@code COPY_RUNNING} or {@code VERSION_HAS_OTHER_KEY}
+ */
   public CopyPlan check(CopyRequest request, Set<CopyOption> options) {
     return plan(
         request,
@@ -94,8 +97,9 @@ public final class CopyRules {
   }
 
   /**
-   * Plans a request for a dry run. A refused target is reported next to the accepted ones. Throws
-   * only if the problem concerns the whole request.
+   * Plans a request for a dry run. A refused target is reported next to the accepted ones. 
+ *
+ * @throws RefusedException only if the problem concerns the whole request.
    */
   public Survey survey(CopyRequest request) {
     Map<RegionId, Refusal> refused = new HashMap<>();
@@ -192,9 +196,7 @@ public final class CopyRules {
     }
     String given = request.imageId().orElseThrow();
     String id =
-        Optional.of(given)
-            .filter(text -> !options.contains(CopyOption.ALWAYS_NEW_IMAGE))
-            .flatMap(text -> ImageReference.find(state, own.account(), text))
+        options.contains(CopyOption.ALWAYS_NEW_IMAGE) ? given : ImageReference.find(state, own.account(), given)
             .filter(named -> named.image().isEmpty())
             .map(named -> named.exactlyIn(region).imageId().value())
             .orElse(given);
@@ -235,11 +237,8 @@ public final class CopyRules {
 
     Optional<VersionId> version =
         source.image().flatMap(image -> versions.of(field, image.image(), wanted.name(), region));
-    KeyReference key =
-        version
-            .filter(id -> wanted.encrypt().isEmpty())
-            .flatMap(id -> own.ruleKey(field + ".keyId", id.nameId(), region))
-            .orElseGet(() -> key(field, wanted, region, source, options));
+    Optional<KeyReference> ruleKey = wanted.encrypt().isEmpty() ? version.flatMap(id -> own.ruleKey(field + ".keyId", id.nameId(), region)) : Optional.empty();
+KeyReference key = ruleKey.orElseGet(() -> key(field, wanted, region, source, options));
     // Several keys can fit, because a repeated request may choose a source with another key than
     // the first request did.
     List<KeyReference> fitting =
@@ -327,7 +326,7 @@ public final class CopyRules {
         wanted.name().orElse(inherits ? sourceName : ""),
         wanted
             .description()
-            .or(() -> old.filter(image -> inherits).flatMap(Image.Attributes::description)),
+            .or(() -> inherits ? old.flatMap(Image.Attributes::description) : Optional.empty()),
         wanted.resourceGroup(),
         FieldRules.merged(field + ".tags", inherited, tags));
   }

@@ -66,7 +66,7 @@ record CopyVersions(
     return Optional.of(version);
   }
 
-  /** A copy has the boot facts of its source, so it cannot inherit those that the source lacks. */
+  /** Refuses a copy that would drop boot facts of the name's previous version. A copy has exactly the boot facts of its source, and inherits none. */
   private void requireNothingLost(String field, Image source, BootFacts before) {
     Optional<String> lost = before.missingIn(BootFacts.of(state, source).traits());
     if (lost.isPresent()) {
@@ -130,11 +130,10 @@ record CopyVersions(
     }
     Optional<String> problem =
         Unusable.of(state, image)
-            .map(Unusable::reason)
-            .or(
-                () ->
-                    Optional.of(Restore.WAITS)
-                        .filter(text -> Restore.holds(state, image.region())));
+            .map(Unusable::reason);
+if (problem.isEmpty() && Restore.holds(state, image.region())) {
+problem = Optional.of(Restore.WAITS);
+}
     if (problem.isPresent()) {
       throw RefusedException.conflict(
           field + ".region",

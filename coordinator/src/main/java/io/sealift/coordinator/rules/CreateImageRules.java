@@ -36,6 +36,9 @@ public final class CreateImageRules {
 
   private CreateImageRules() {}
 
+/** Checks the request, and returns the records of the new image.
+ * @throws RefusedException for a malformed field or an unusable snapshot, or with {@code WRONG_DISKS}, {@code NO_SUCH_SNAPSHOT}, {@code DIFFERENT_KEYS}, {@code NO_SUCH_GROUP}, {@code NAME_TAKEN}, {@code TOO_MANY_IMAGES} or {@code TOKEN_REUSED}
+ */
   public static CatalogChange create(
       ClusterState state,
       CatalogPolicy policy,

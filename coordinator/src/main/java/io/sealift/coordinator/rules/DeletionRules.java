@@ -23,6 +23,9 @@ import java.util.Set;
 public final class DeletionRules {
   private DeletionRules() {}
 
+/** Returns the unfinished copy that the request cancels.
+ * @throws RefusedException with {@code UNKNOWN_REGION}, {@code NO_SUCH_IMAGE}, {@code NOT_A_COPY}, {@code COPY_COMPLETED} or {@code COPY_FAILED}
+ */
   public static Image cancelled(ClusterState state, AccountId account, CancelCopy request) {
     String region = FieldRules.region("region", request.region(), state.regions()).value();
     Image image =
@@ -37,6 +40,9 @@ public final class DeletionRules {
     return image;
   }
 
+/** Returns the image that the request deletes.
+ * @throws RefusedException with {@code NO_SUCH_IMAGE}, {@code IMAGE_BEING_COPIED}, {@code IMAGE_BEING_IMPORTED}, {@code IMAGE_SHARED} or {@code IMAGE_HELD}, or with {@code CONFLICT} if a pin or a replication rule keeps the image
+ */
   public static Image image(
       ClusterState state, AccountId account, CatalogCommand.DeleteImage request) {
     Image image =
@@ -49,7 +55,9 @@ public final class DeletionRules {
     return image;
   }
 
-  /** Refuses to delete a version if it is the only one under a rule. The rule would end with it. */
+  /** Refuses to delete a version if it is the only one under a rule. The rule would end with it. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public static void requireRuleStays(NamedVersions named) {
     if (named.rule().isPresent() && named.newestFirst().limit(2).count() == 1) {
       throw RefusedException.conflict(
@@ -64,7 +72,9 @@ public final class DeletionRules {
     }
   }
 
-  /** Refuses to take a single image from a name if a pin or its rule needs the image. */
+  /** Refuses to take a single image from a name if a pin or its rule needs the image. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public static void requireNotKept(ClusterState state, Image image) {
     NamedVersions named = new NamedVersions(state, image.version().nameId());
     boolean isLast =
@@ -76,8 +86,8 @@ public final class DeletionRules {
     if (named.images(image.version()).count() == 1) {
       requireRuleStays(named);
     }
-    Optional<ReplicationRule> rule = named.rule().filter(any -> image.isFinished());
-    if (rule.isEmpty()) {
+    Optional<ReplicationRule> rule = named.rule();
+if (rule.isEmpty() || !image.isFinished()) {
       return;
     }
     boolean wouldReturn =
@@ -95,7 +105,9 @@ public final class DeletionRules {
     }
   }
 
-  /** Refuses to delete an image and its snapshots while a job or another account uses them. */
+  /** Refuses to delete an image and its snapshots while a job or another account uses them. 
+ * @throws RefusedException with {@code IMAGE_BEING_COPIED}, {@code IMAGE_BEING_IMPORTED}, {@code IMAGE_SHARED} or {@code SNAPSHOT_BEING_COPIED}
+ */
   public static void requireUnused(ClusterState state, Image image) {
     requireIdle(state, image);
     image
@@ -134,9 +146,9 @@ public final class DeletionRules {
   }
 
   /**
-   * Returns the snapshots that no other image uses. Refuses the deletion while the owner copies one
-   * of them. Of a lost image, returns only lost snapshots: its owner expects no data to be there.
-   */
+   * Returns the snapshots that no other image uses. Of a lost image, returns only lost snapshots: its owner expects no data to be there. 
+ * @throws RefusedException with {@code SNAPSHOT_BEING_COPIED} while the owner copies a snapshot of the image
+ */
   public static List<SnapshotId> snapshotsOnlyOf(ClusterState state, Image image) {
     AccountResources own = new AccountResources(state, image.account());
     image.snapshots().forEach(id -> own.requireNotCopied("imageId", id));
@@ -148,6 +160,9 @@ public final class DeletionRules {
         .toList();
   }
 
+/** Returns the account's snapshot if it may be deleted.
+ * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, {@code SNAPSHOT_USED} or {@code SNAPSHOT_BEING_COPIED}
+ */
   public static Snapshot snapshot(ClusterState state, AccountId account, String id) {
     AccountResources own = new AccountResources(state, account);
     Snapshot snapshot = own.requireSnapshot(id);

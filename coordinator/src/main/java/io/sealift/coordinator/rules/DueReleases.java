@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.Version.Status;
 import io.sealift.model.RegionId;
 import java.util.List;
 
-/** The versions that a rule can release without a further copy. The engine and dry runs ask it. */
+/** The versions that a rule can release without a further copy. The engine and dry runs share this code. */
 public record DueReleases(NamedVersions named, ReplicationRule rule) {
   /**
    * Returns the unreleased versions after the latest that all required regions have, newest first.
@@ -23,7 +23,7 @@ public record DueReleases(NamedVersions named, ReplicationRule rule) {
         .toList();
   }
 
-  /** Whether the rule releases them without a user. */
+  /** Whether the rule releases complete versions automatically now. */
   public boolean isAutomatic() {
     return !rule.manual() && !HeldName.isHeld(named.state(), named.id());
   }

@@ -31,11 +31,14 @@ public final class FieldRules {
   private static final int MAX_PRIORITY = 9;
   private static final int MAX_RETENTION_DAYS = 65_536;
 
-  /** In bytes per second. At a lower rate, a block would not arrive within agents' time limits. */
+  /** The lowest rate limit, in bytes per second. At a lower rate, a block would not arrive within agents' time limits. */
   private static final long LEAST_RATE = RateLimit.LOWEST.bytesPerSecond();
 
   private FieldRules() {}
 
+/** Parses a request token.
+ * @throws RefusedException with {@code MALFORMED_TOKEN}
+ */
   public static RequestToken token(String value) {
     try {
       return new RequestToken(value);
@@ -45,13 +48,18 @@ public final class FieldRules {
     }
   }
 
-  /** Returns the region with this id. Refuses it for this reason if the cluster has none. */
+  /** Returns the region with this id. 
+ *
+ * @throws RefusedException with the reason {@code unknown} if the cluster has no such region */
   public static RegionId region(Reason unknown, String field, String value, Set<RegionId> known) {
     return parsed(value)
         .filter(known::contains)
         .orElseThrow(() -> new RefusedException(unknown, field, value, words(known)));
   }
 
+/** Returns the region with this id.
+ * @throws RefusedException with {@code UNKNOWN_REGION} if the cluster has no such region
+ */
   public static RegionId region(String field, String value, Set<RegionId> known) {
     return region(Reason.UNKNOWN_REGION, field, value, known);
   }
@@ -68,6 +76,9 @@ public final class FieldRules {
     return regions.stream().map(RegionId::value).sorted().collect(Collectors.joining(", "));
   }
 
+/** Checks the length, characters and prefix of a name.
+ * @throws RefusedException with {@code MALFORMED_NAME}
+ */
   public static void name(String field, String value) {
     name(Reason.MALFORMED_NAME, field, value);
   }
@@ -130,13 +141,18 @@ public final class FieldRules {
     }
   }
 
-  /** Refuses characters that control a terminal or a page. */
+  /** Refuses characters that control a terminal or a page. 
+ * @throws RefusedException with {@code INVALID}
+ */
   public static void requirePrintable(String field, String text) {
     if (!ForeignText.isPrintable(text)) {
       throw RefusedException.invalid(field, ForeignText.REFUSAL);
     }
   }
 
+/** Checks the tags of a new object.
+ * @throws RefusedException with {@code TOO_MANY_TAGS}, {@code MALFORMED_TAG_KEY} or {@code MALFORMED_TAG_VALUE}
+ */
   public static void newTags(String field, Map<String, String> tags) {
     addedTags(field, tags);
     if (tags.values().stream().anyMatch(FieldRules::isReserved)) {
@@ -145,7 +161,7 @@ public final class FieldRules {
   }
 
   /**
-   * Checks tags that are added to an existing object. Their values may have reserved beginnings.
+   * Checks tags that are added to an existing object. Their values may have reserved prefixes.
    */
   static void addedTags(String field, Map<String, String> tags) {
     if (tags.size() > MAX_TAGS) {
@@ -184,6 +200,9 @@ public final class FieldRules {
     return all;
   }
 
+/** Checks and returns a snapshot's retention period.
+ * @throws RefusedException with {@code MALFORMED_RETENTION} unless it is 1 to 65,536 days
+ */
   public static Optional<Integer> retention(String field, Optional<Integer> days) {
     if (days.isPresent() && (days.get() < 1 || days.get() > MAX_RETENTION_DAYS)) {
       throw new RefusedException(Reason.MALFORMED_RETENTION, field, days.get());
@@ -209,6 +228,9 @@ public final class FieldRules {
     }
   }
 
+/** Returns the given priority, or else the default.
+ * @throws RefusedException with {@code INVALID} unless it is 0 to 9
+ */
   public static int priority(Optional<Integer> value, int otherwise) {
     int priority = value.orElse(otherwise);
     if (priority < 0 || priority > MAX_PRIORITY) {
@@ -217,6 +239,9 @@ public final class FieldRules {
     return priority;
   }
 
+/** Checks and returns a rate limit in bytes per second.
+ * @throws RefusedException with {@code INVALID} if it is below 64 KiB per second
+ */
   public static Optional<Long> rate(Optional<Long> value) {
     if (value.isPresent() && value.get() < LEAST_RATE) {
       throw RefusedException.invalid(

@@ -17,10 +17,10 @@ public final class HoldRules {
   public static final int MAX_FOR_IMAGE = 1_000;
   private static final int MAX_FOR_ACCOUNT = 10_000;
 
-  /** One key leaves room for the other hosts of its site. */
+  /** The most holds of one access key on one image. The rest is left for the site's other hosts. */
   public static final int MAX_FOR_KEY_AND_IMAGE = 800;
 
-  /** About 1,500 holds. They are part of each backup, of which a branch takes 4 MiB. */
+  /** The total size of one access key's holds: about 1,500 of them. Holds are part of each backup, and a branch site accepts only backups up to 4 MiB. */
   private static final int MAX_BYTES_FOR_KEY = 256 << 10;
 
   private static final int MAX_HOST_CHARACTERS = 255;
@@ -29,6 +29,9 @@ public final class HoldRules {
 
   private HoldRules() {}
 
+/** Checks a new hold.
+ * @throws RefusedException with {@code INVALID} for a bad host or path, {@code IMAGE_NOT_AVAILABLE} if the image cannot be read, or {@code CONFLICT} at a limit of holds
+ */
   public static void requireAllowed(
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
@@ -69,7 +72,9 @@ public final class HoldRules {
     }
   }
 
-  /** Refuses to delete an image that linked disks need, and names the first of them. */
+  /** Refuses to delete an image that linked disks need, and names the first of them. 
+ * @throws RefusedException with {@code IMAGE_HELD}
+ */
   public static void requireNone(ClusterState state, Image image) {
     List<Hold> holds = Hold.needing(state, image);
     if (!holds.isEmpty()) {
@@ -86,12 +91,16 @@ public final class HoldRules {
     }
   }
 
-  /** Refuses to delete the stack of a running copy that linked disks need. */
+  /** Refuses to delete the stack of a running copy that linked disks need. 
+ * @throws RefusedException with {@code IMAGE_HELD}
+ */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
     target.image(state).filter(Image::isBeingMade).ifPresent(image -> requireNone(state, image));
   }
 
-  /** Refuses to retry a failed copy that only its holds keep beside a later one. */
+  /** Refuses to retry a failed copy that a later copy has replaced, and that is kept only for its holds. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public static void requireNotReplaced(ClusterState state, Image image) {
     Optional<Image> later = new NamedVersions(state, image.version().nameId()).replacement(image);
     if (later.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {

@@ -38,8 +38,10 @@ public final class Hubs {
    * already.
    */
   public static Optional<Hop> hop(ClusterState state, CopyJob job, RegionId target) {
-    return job.sourceRegion()
-        .filter(source -> job.kind() != JobKind.REPAIR)
+    if (job.kind() == JobKind.REPAIR) {
+return Optional.empty();
+}
+return job.sourceRegion()
         .flatMap(source -> between(state, source, target))
         .map(Hop::waitingFor);
   }
@@ -68,8 +70,7 @@ public final class Hubs {
   /** Returns the hub's healthy disks with the same plain bytes and owner, if it has all. */
   public static Optional<List<Snapshot>> copyIn(
       ClusterState state, RegionId hub, List<Snapshot> disks) {
-    return Optional.of(
-            disks.stream()
+    List<Snapshot> found = disks.stream()
                 .flatMap(
                     disk ->
                         state
@@ -82,8 +83,8 @@ public final class Hubs {
                                         && Unusable.of(state, copy).isEmpty())
                             .min(Comparator.comparing(Snapshot::snapshotId))
                             .stream())
-                .toList())
-        .filter(found -> found.size() == disks.size());
+                .toList();
+return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
   }
 
   /**
@@ -103,8 +104,9 @@ public final class Hubs {
 
   /**
    * Refuses a target unless its hub stores the disks or will get them. An image goes only to
-   * regions that a user has named.
-   */
+   * regions that a user has named. 
+ * @throws RefusedException with {@code NOT_AT_HUB}
+ */
   public static void requireAtHub(
       ClusterState state,
       String field,
@@ -134,7 +136,9 @@ public final class Hubs {
         .toList();
   }
 
-  /** Refuses cycles, and routes of more than three hops. */
+  /** Refuses cycles, and routes of more than three hops. 
+ * @throws RefusedException with {@code INVALID}
+ */
   public static void requireShortRoutes(ClusterState state) {
     for (RegionId region : state.regions()) {
       List<RegionId> chain =

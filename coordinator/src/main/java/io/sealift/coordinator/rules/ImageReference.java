@@ -35,7 +35,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
   private static final int MAX_DIGITS = 9;
   private static final int NAMED_VERSIONS = 12;
 
-  /** Returns empty unless the caller sees an image of this id or name. */
+  /** Resolves an image's id or name. Empty if the caller sees no such image.
+ *
+ * @throws RefusedException with {@code INVALID} if the text has a malformed digest */
   public static Optional<ImageReference> find(ClusterState state, AccountId caller, String text) {
     Optional<Image> byId =
         state.image(text).filter(image -> state.images().relation(caller, image).isPresent());
@@ -47,8 +49,10 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
               Optional.of(version.number()),
               byId));
     }
-    return ImageName.parse(text)
-        .filter(name -> !looksLikeId(text))
+    if (looksLikeId(text)) {
+return Optional.empty();
+}
+return ImageName.parse(text)
         .flatMap(name -> find(state, caller, name));
   }
 
@@ -85,11 +89,16 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
     }
   }
 
+/** Resolves an image's id or name.
+ * @throws RefusedException with {@code NO_SUCH_IMAGE} if the caller sees no such image, or {@code INVALID} for a malformed digest
+ */
   public static ImageReference require(ClusterState state, AccountId caller, String text) {
     return find(state, caller, text).orElseThrow(() -> AccountResources.noImage(text));
   }
 
-  /** Like {@link #require}, but also refuses an image of another account. */
+  /** Like {@link #require}, but also refuses an image of another account. 
+ * @throws RefusedException with {@code NOT_PERMITTED} if the image is only shared with the caller
+ */
   public static ImageReference requireOwn(ClusterState state, AccountId caller, String text) {
     ImageReference found = require(state, caller, text);
     if (!found.named.id().account().equals(caller)) {
@@ -133,7 +142,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
         : Optional.empty();
   }
 
-  /** Returns the named version, or the latest. */
+  /** Returns the named version, or the latest. 
+ * @throws RefusedException with {@code NOT_FOUND} if the version does not exist, or none is released
+ */
   public Version version() {
     if (number.isEmpty()) {
       return named
@@ -150,7 +161,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
                     FIELD, "%s has no such version; there are: %s".formatted(name(), numbers())));
   }
 
-  /** Returns the image in a region. Without a number, it is the newest released one there. */
+  /** Returns the image in a region. Without a number, it is the newest released one there. 
+ * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code NOT_FOUND} if the version does not exist or the id belongs to another region
+ */
   public Image in(RegionId region) {
     if (image.isPresent()) {
       return image
@@ -174,7 +187,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
     return exactlyIn(region);
   }
 
-  /** Returns a region's image of {@link #version}, and never an older one. */
+  /** Returns a region's image of {@link #version}, and never an older one. 
+ * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code NOT_FOUND} if the version does not exist
+ */
   public Image exactlyIn(RegionId region) {
     VersionId version = version().id();
     return named
@@ -197,8 +212,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns the newest image that these regions have for this reference, a usable one if possible.
-   */
+   * Returns the newest image that these regions have for this reference, a usable one if possible. 
+ * @throws RefusedException as {@link #in} does, if no region has one
+ */
   public Image inAnyOf(List<RegionId> regions) {
     return regions.stream()
         .flatMap(

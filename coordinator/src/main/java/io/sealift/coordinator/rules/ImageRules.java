@@ -32,6 +32,9 @@ public final class ImageRules {
 
   private ImageRules() {}
 
+/** Checks a change of an image's attributes, and returns the changed records.
+ * @throws RefusedException for a malformed field, or with {@code NO_SUCH_IMAGE}, {@code IMAGE_BEING_COPIED}, {@code NAME_TAKEN}, {@code IMAGE_SHARED}, {@code IMAGE_NOT_AVAILABLE}, {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
+ */
   public static CatalogChange modify(ClusterState state, AccountId account, ImageChange change) {
     AccountResources own = new AccountResources(state, account);
     requireWellFormed(change);
@@ -83,7 +86,7 @@ public final class ImageRules {
     Optional<String> other =
         change
             .family()
-            .or(() -> change.name().filter(name -> followsName))
+            .or(() -> followsName ? change.name() : Optional.empty())
             .filter(name -> !name.equals(current));
     if (other.isEmpty()) {
       return image.version();
@@ -145,8 +148,9 @@ public final class ImageRules {
   }
 
   /**
-   * Checks a request about the shares of a single image, as its dry run must. Returns the image.
-   */
+   * Checks a request about the shares of a single image, and returns the image. Changes nothing, so that dry runs can use it. 
+ * @throws RefusedException if the image is unknown or unusable, with {@code SERVICE_KEY_NOT_SHARED}, {@code OWN_ACCOUNT}, {@code NO_SUCH_ACCOUNT} or {@code TOO_MANY_SHARES}, or with {@code CONFLICT} if a removed account has a wider share
+ */
   public static Image toShare(
       ClusterState state, CatalogPolicy policy, AccountId owner, ShareImage request) {
     Image image =
@@ -175,7 +179,7 @@ public final class ImageRules {
     return image;
   }
 
-  /** More than ten accounts are ignored, as ECS documents. */
+  /** Returns the first ten accounts. Further ones are ignored, as ECS documents. */
   public static List<String> first(List<String> accounts) {
     return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
   }
@@ -195,13 +199,18 @@ public final class ImageRules {
     }
   }
 
+/** Checks the number of accounts that an image is shared with.
+ * @throws RefusedException with {@code TOO_MANY_SHARES}
+ */
   public static void requireFewShares(CatalogPolicy policy, int readers) {
     if (readers > policy.maxShares()) {
       throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
     }
   }
 
-  /** Returns the account with this name. Refuses an unknown one, and the owner. */
+  /** Returns the account with this name. 
+ *
+ * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the owner */
   public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
     if (name.equals(owner.value())) {
       throw new RefusedException(Reason.OWN_ACCOUNT, field);

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * it.
  */
 public final class ImportComparison {
-  /** Keeps an answer small, because the journal holds it. */
+  /** The most unfinished imports in an answer, which must be small to fit in the journal. */
   private static final int LISTED_VERSIONS = 20;
 
   private final ClusterState state;
@@ -63,7 +63,9 @@ public final class ImportComparison {
   }
 
   /**
-   * Refuses a withdrawn build, disks that are not the version that the request demands, and boot
+   * Decides how the import relates to the existing versions.
+ *
+ * @throws RefusedException with {@code CONFLICT} for a withdrawn build, disks that are not the version that the request demands, and boot
    * facts that contradict the files.
    */
   public ImportVerdict verdict() {
@@ -102,8 +104,7 @@ public final class ImportComparison {
   }
 
   /**
-   * Saves the download of a file that is known. If anything is in doubt, the client reads the file,
-   * because its disks then decide.
+   * Decides a request without disks, so that the client need not download a known file. In doubt, it asks the client to read the file and send the disks' digests.
    */
   private ImportVerdict ofUnreadFile() {
     if (request.version().isPresent()) {
@@ -173,7 +174,7 @@ public final class ImportComparison {
   private Optional<VersionId> equalVersion(Build wanted) {
     boolean isHome =
         newestFinished().filter(newest -> named.home(newest.id()).equals(region)).isPresent();
-    int oldest = newestFinished().filter(any -> isHome).map(Version::number).orElse(0);
+    int oldest = isHome ? newestFinished().map(Version::number).orElse(0) : 0;
     return named
         .newestFirst()
         .takeWhile(version -> version.number() >= oldest)
@@ -212,8 +213,7 @@ public final class ImportComparison {
   }
 
   /**
-   * An unsigned version may come from a stolen key. So it does not decide the facts that the import
-   * leaves out, which a publisher would then sign.
+   * Whether the image has this build. An unsigned version may come from a stolen key, so it must not supply the boot facts that the import leaves out and a publisher would then sign.
    */
   private boolean isBuildOf(Image image, Build wanted) {
     return image
@@ -230,7 +230,7 @@ public final class ImportComparison {
     return image.isBeingMade() && image.onlyClaimsDigest();
   }
 
-  /** An import that fills a version takes that version's label and file, so they may differ. */
+  /** Whether the request can resume this running import. A seed's label and file may differ. */
   private boolean canContinue(Image image, Optional<Seed> seed) {
     Version version = Version.of(state, image.version());
     boolean fills = seed.flatMap(Seed::replaced).equals(Optional.of(image));
@@ -241,13 +241,13 @@ public final class ImportComparison {
                 && version.importedFrom().equals(request.importedFrom())));
   }
 
-  /** A request that names no key accepts any. */
+  /** Whether the image uses the requested encryption key. True if the request names none. */
   private boolean hasWantedKey(Image image) {
     return rules.chosenKey(request, region).map(image.keyReference()::equals).orElse(true);
   }
 
   /**
-   * If the region's image uses another key, or cannot be used, the rules of copies then refuse it.
+   * Returns the verdict for an existing version: up to date, or a copy. {@link CopyRules} refuses that copy if the region's image uses another key, or cannot be used.
    *
    * @return empty if the access key may read no image of the version
    */
@@ -266,7 +266,7 @@ public final class ImportComparison {
                     image));
   }
 
-  /** Returns the version's complete images in the access key's scope. Their regions may be away. */
+  /** Returns the version's complete images in the access key's scope. Includes offline regions. */
   private Stream<Image> readableImages(VersionId version) {
     Set<ImageStatus> complete = Set.of(ImageStatus.AVAILABLE, ImageStatus.UNREACHABLE);
     return named
@@ -275,7 +275,7 @@ public final class ImportComparison {
         .filter(image -> complete.contains(ImageStatuses.of(state, image)));
   }
 
-  /** A finished version keeps its boot facts, so an unchanged file stays up to date. */
+  /** Checks the boot facts. For a finished version, a contradiction is only a notice. */
   private ImportVerdict withBootFacts(ImportVerdict verdict) {
     ImportedMachine machine = new ImportedMachine(request);
     machine.requireTypedModeFits();
@@ -301,8 +301,7 @@ public final class ImportComparison {
   }
 
   /**
-   * Unsigned versions do not count. Otherwise a thief could make each unchanged build a new
-   * version, and so make older ones expire.
+   * Returns the newest finished version that is not unsigned. Otherwise a stolen key could turn each unchanged build into a new version, and so make older ones expire.
    */
   private Optional<Version> newestFinished() {
     return named

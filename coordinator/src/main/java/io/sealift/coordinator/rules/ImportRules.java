@@ -26,8 +26,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The rules for the fields of an import, and its plan. {@link ImportComparison} says whether it
- * needs one.
+ * The rules for the fields of an import, and its plan. {@link ImportComparison} decides whether an import needs an upload at all.
  */
 public record ImportRules(ClusterState state, AccountId account) {
   private static final int MAX_READ_AS = 300;
@@ -39,8 +38,9 @@ public record ImportRules(ClusterState state, AccountId account) {
   /**
    * Plans an import: a new version, or the region's copy of an existing one.
    *
-   * @param seed empty for a new version
-   */
+   * @param seed empty for a new version 
+ * @throws RefusedException for a malformed field, an unusable key or base, or a seed that cannot replace the region's image; with {@code WRONG_DISKS}, {@code TOO_MANY_IMAGES} or {@code QUOTA_EXCEEDED} at a limit
+ */
   public ImportPlan upload(CatalogPolicy policy, ImportRequest request, Optional<Seed> seed) {
     RegionId region = requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
@@ -157,7 +157,7 @@ public record ImportRules(ClusterState state, AccountId account) {
                     .map(encrypt -> encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT));
   }
 
-  /** Without a choice in the request, a seed gets the key that a copy would have got. */
+  /** Returns the encryption key for a request that names none. A seed gets the key that a copy would have got. */
   private static KeyReference usualKey(
       AccountResources own, RegionId region, ImportRequest request, Optional<Seed> seed) {
     return seed.flatMap(Seed::replaced)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param image the image that the import continues or repeats, or the source of the copy
  * @param seed set if the import fills a version
  * @param rivals the unfinished imports of the same disks that this one cannot continue
- * @param notices lines for people
+ * @param notices messages that the client shows to the user
  */
 public record ImportVerdict(
     Outcome outcome,

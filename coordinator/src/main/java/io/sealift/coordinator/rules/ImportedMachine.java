@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides the boot facts of an import. An option counts first, then the version before. The files
- * decide only for a first version: a later change reaches all hypervisors, so the user must ask for
+ * Decides the boot facts of an import. A value in the request has priority, then that of the previous version. Values detected in the files count only for a first version: a later change reaches all hypervisors, so the user must ask for
  * it.
  */
 final class ImportedMachine {
@@ -23,7 +22,7 @@ final class ImportedMachine {
   private final Traits typed;
   private final BootFindings found;
 
-  /** The traits of a new version, and the line about those that the user has not typed. */
+  /** The traits of a new version, and a notice that lists the inherited or detected ones. */
   record Decided(Traits traits, Optional<String> notice) {}
 
   ImportedMachine(ImportRequest request) {
@@ -42,7 +41,7 @@ final class ImportedMachine {
     }
   }
 
-  /** Decides a new version. Refuses files that contradict the version before. */
+  /** Decides the boot facts of a new version. Refuses files that contradict the version before. */
   Decided after(Optional<BootFacts> before) {
     if (before.isEmpty()) {
       return first();
@@ -96,7 +95,7 @@ final class ImportedMachine {
         recognised.stream().reduce((one, next) -> one + "; " + next).map("recognised "::concat));
   }
 
-  /** Says where the files contradict a version in a fact that the user has not typed. */
+  /** Describes how the files contradict a version's boot facts, except for facts that the request states. Empty if they agree. */
   Optional<String> objection(BootFacts other) {
     return Stream.of(ofFirmware(other), ofSystem(other))
         .flatMap(Optional::stream)
@@ -150,7 +149,7 @@ final class ImportedMachine {
                         other.traits().platform().orElse(Build.DEFAULT_PLATFORM)));
   }
 
-  /** An ARM machine has no BIOS, so boot code says nothing about it. */
+  /** Returns the only firmware that can boot the disk, if known. BIOS boot code is ignored for ARM, which has no BIOS. */
   private Optional<Firmware> onlyFirmware(Traits traits) {
     return found
         .onlyFirmware()

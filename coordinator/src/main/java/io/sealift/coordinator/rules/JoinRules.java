@@ -27,6 +27,9 @@ public final class JoinRules {
 
   private JoinRules() {}
 
+/** Returns the region's join tokens with a new one added.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code INVALID} for a bad lifetime, {@code NOT_FOUND} for an unknown account, or {@code CONFLICT} for a disabled account or too many tokens
+ */
   public static JoinTokens created(
       ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
@@ -56,8 +59,9 @@ public final class JoinRules {
   }
 
   /**
-   * Returns the records after a use. A repetition changes nothing, so a token gives one access key.
-   */
+   * Returns the records that change when a machine uses a join token. A repetition changes nothing, so a token gives one access key. 
+ * @throws RefusedException as {@link #admitted} does, or with {@code CONFLICT} if the token's account is disabled or has too many access keys
+ */
   public static CatalogChange used(
       ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
     JoinTokens all = admitted(state, use, now);
@@ -85,7 +89,9 @@ public final class JoinRules {
     return new CatalogChange(region, records, List.of());
   }
 
-  /** Returns the region's tokens if this one works. The same key may repeat its use for a day. */
+  /** Returns the region's tokens if the given token is valid. The machine that has used it may use it again, until a day after its expiry. 
+ * @throws RefusedException with {@code NOT_PERMITTED} if the token is unknown, expired or used by another machine, or if its creator's access key no longer works
+ */
   public static JoinTokens admitted(
       ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
     JoinTokens all =

@@ -22,14 +22,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code pull} keys that machines get when they join a region. They end with those machines.
+ * The {@code pull} keys that machines get when they join a region. They are disabled when the region is removed or its machine is replaced.
  */
 public record JoinedKeys(ClusterState state, RegionId region) {
   private static final String FIELD = "imagesOf";
 
   /**
-   * Repeats the choice of the region's last token, also for a replaced machine. Our remedies print
-   * a plain {@code region add}, and that must not give a site more than it had.
+   * Returns the account that a joining machine may read, if the request names none. It is that of the region's last token, also for a replaced machine: error messages suggest a plain {@code region add}, which must not give a site more access than it had.
    */
   public Optional<AccountId> defaultAccount(AccountId caller) {
     return state.find(JoinTokens.class, JoinTokens.KIND + region).stream()
@@ -48,10 +47,10 @@ public record JoinedKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * A restore by release 0.1.0 has dropped the tokens, so only the machines' keys show the choice.
+   * Infers the account from the joined machines' access keys, because a restore by release 0.1.0 has dropped the join tokens.
    */
   private Optional<AccountId> accountOfKeys() {
-    // A replacement disables all keys, whatever the administrator wants for the next machine.
+    // After a replacement, disabled keys count too, because a replacement always disables all keys.
     boolean isReplaced = Region.of(state, region).flatMap(Region::replacedAt).isPresent();
     List<AccountId> owners =
         accounts().stream()
@@ -61,14 +60,14 @@ public record JoinedKeys(ClusterState state, RegionId region) {
                         .anyMatch(key -> isOwn(key) && (key.enabled() || isReplaced)))
             .map(Account::accountId)
             .toList();
-    return owners.stream().findFirst().filter(any -> owners.size() == 1);
+    return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
   }
 
   private Collection<Account> accounts() {
     return state.all(Account.class, Account.KIND);
   }
 
-  /** Returns the ids of these keys, also of the disabled ones. */
+  /** Returns the ids of the joined machines' access keys, also of the disabled ones. */
   public List<String> ids() {
     return accounts().stream()
         .flatMap(account -> account.accessKeys().stream())
@@ -96,7 +95,7 @@ public record JoinedKeys(ClusterState state, RegionId region) {
    * Keeps the machine's earlier key if it has the same rights, or else adds one. The earlier id
    * needs no proof, because it gives no secret. The subject is the key's id.
    *
-   * @param expiresAt that of the administrator's key, which cannot create one that works longer
+   * @param expiresAt the expiry of the administrator's key, which cannot create one that works longer
    */
   CatalogChange grant(
       AccountId owner, JoinTokenCommand.WantedLogin login, Optional<Instant> expiresAt) {
@@ -131,7 +130,7 @@ public record JoinedKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Also removes their suspensions, because the confirmation of a restore would enable the keys.
+   * Disables the joined machines' access keys. Also removes their suspensions, because the confirmation of a restore would enable the keys.
    */
   public CatalogChange disable() {
     List<Entity> accounts = new ArrayList<>();
@@ -150,7 +149,7 @@ public record JoinedKeys(ClusterState state, RegionId region) {
     return new CatalogChange(region.value(), accounts, suspensions);
   }
 
-  /** A rotated key goes to the same machine, so it must end with that machine too. */
+  /** Passes the joined region on to a rotated key's successor, so that the successor is also disabled when the machine is replaced. */
   static StoredAccessKey successor(StoredAccessKey old, StoredAccessKey next) {
     return old.joinedRegion().isPresent() && old.scope().equals(next.scope())
         ? next.withJoinedRegion(old.joinedRegion())

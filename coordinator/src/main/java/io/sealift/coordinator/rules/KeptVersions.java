@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 public record KeptVersions(
     NamedVersions named, ReplicationRule rule, Map<Optional<Integer>, Choice> choices) {
   /**
-   * The versions of the regions that keep the same number.
+   * The retention result for all regions that keep the same number of versions.
    *
    * @param wanted in the order of their copies: the latest, the candidate, then from new to old
    * @param spared the versions that would be expired, but for newer ones from a key that may be
@@ -93,7 +93,7 @@ public record KeptVersions(
   }
 
   /**
-   * Asks the rule and not only the status, because a dry run has another rule than the stored one.
+   * Whether the version can still be released. Asks the rule and not only the status, because a dry run has another rule than the stored one.
    */
   private static boolean awaitsRelease(NamedVersions named, ReplicationRule rule, Version version) {
     return (version.status().isOpen() || version.has(Status.UNSIGNED))

@@ -19,13 +19,15 @@ public record KeyBudget(ClusterState state, AccountId account, RegionId region) 
   private static final int MAX_KEYS = 500;
   private static final int MAX_CHARACTERS = 131_072;
 
-  /** A ring's backup holds 540 KiB. These are the rounded sizes in the ring's file. */
+  /** The most bytes of one account's keys in the key ring's file, because a ring's backup holds only 540 KiB. The next two constants estimate the sizes in that file. */
   private static final int MAX_BYTES = 400 << 10;
 
   private static final int KEY_BYTES = 400;
   private static final int VERSION_BYTES = 50;
 
-  /** Refuses a new key or a longer description that does not fit. Running changes count, too. */
+  /** Refuses a new key or a longer description that does not fit. Running changes count, too. 
+ * @throws RefusedException with {@code FORBIDDEN}
+ */
   public void require(KeyId key, String description) {
     Map<KeyId, Integer> lengths = descriptionLengths();
     if (!lengths.containsKey(key) && lengths.size() >= MAX_KEYS) {
@@ -47,7 +49,9 @@ public record KeyBudget(ClusterState state, AccountId account, RegionId region) 
     }
   }
 
-  /** Refuses to let the account's keys grow if they nearly fill the backup of the key ring. */
+  /** Refuses to let the account's keys grow if they nearly fill the backup of the key ring. 
+ * @throws RefusedException with {@code FORBIDDEN}
+ */
   public void requireRoomInBackup() {
     long bytes =
         state.references().keysIn(region).stream()

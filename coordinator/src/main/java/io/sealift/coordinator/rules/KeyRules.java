@@ -27,10 +27,12 @@ public record KeyRules(ClusterState state, AccountId account) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_-]{0,63}");
   private static final String FIELD = "aliasName";
 
-  /** A site gets all aliases of a key in one message. */
+  /** The most aliases of one key, because a site gets them all in one message. */
   private static final int MAX_ALIASES = 100;
 
-  /** Creates an alias, or points an existing one to another key. */
+  /** Creates an alias, or points an existing one to another key. 
+ * @throws RefusedException with {@code MALFORMED_ALIAS}, {@code NO_SUCH_KEY}, {@code ALIAS_EXISTS}, {@code NO_SUCH_ALIAS} or {@code KEY_PENDING_DELETION}, or with {@code FORBIDDEN} if the key has too many aliases
+ */
   public CatalogChange put(PutAlias request) {
     requireForm(request.alias());
     KeyDescription key =
@@ -57,7 +59,9 @@ public record KeyRules(ClusterState state, AccountId account) {
     return CatalogChange.of(request.alias(), alias);
   }
 
-  /** Returns the alias that gives a new key its name. */
+  /** Returns the alias that gives a new key its name. 
+ * @throws RefusedException with {@code INVALID} for a malformed or reserved name, {@code ALIAS_EXISTS} if it is taken, or {@code CONFLICT} if a key of this name is being created
+ */
   public KeyAlias named(RegionId region, String name, KeyId key) {
     if (!NAME.matcher(name).matches()
         || name.startsWith(KeyId.PREFIX)
@@ -82,8 +86,9 @@ public record KeyRules(ClusterState state, AccountId account) {
 
   /**
    * Returns the command that names an existing key, for example one that a rebuild has found. Empty
-   * if the key has this name already.
-   */
+   * if the key has this name already. 
+ * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if the key has another name, or as {@link #named} does
+ */
   public Optional<PutAlias> naming(KeyId id, String name) {
     KeyDescription key =
         new AccountResources(state, account)
@@ -100,6 +105,9 @@ public record KeyRules(ClusterState state, AccountId account) {
     return Optional.empty();
   }
 
+/** Deletes an alias.
+ * @throws RefusedException with {@code MALFORMED_ALIAS}, {@code UNKNOWN_REGION} or {@code NO_SUCH_ALIAS}
+ */
   public CatalogChange delete(DeleteAlias request) {
     requireForm(request.alias());
     RegionId region = FieldRules.region("region", request.region(), state.regions());
@@ -110,6 +118,9 @@ public record KeyRules(ClusterState state, AccountId account) {
     return new CatalogChange(request.alias(), List.of(), List.of(key));
   }
 
+/** Turns a key's deletion protection on or off.
+ * @throws RefusedException with {@code NO_SUCH_KEY} or {@code KEY_PENDING_DELETION}, with {@code INVALID} for a bad description, or with {@code CONFLICT} while another change of the key runs
+ */
   public CatalogChange protect(ProtectKey request) {
     request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
     KeyDescription key = owned(request.keyId());
@@ -123,7 +134,9 @@ public record KeyRules(ClusterState state, AccountId account) {
         request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
   }
 
-  /** Saves the text of a rotation interval. Refuses keys of other accounts. */
+  /** Saves the text of a rotation interval. 
+ *
+ * @throws RefusedException with {@code NO_SUCH_KEY} unless the account owns the key */
   public CatalogChange keepIntervalText(CatalogCommand.KeepIntervalText request) {
     KeyId keyId = owned(request.keyId()).keyId();
     return CatalogChange.of(
@@ -138,8 +151,9 @@ public record KeyRules(ClusterState state, AccountId account) {
 
   /**
    * Refuses a change while another one is running: agents could make and report the two in any
-   * order.
-   */
+   * order. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public static void requireUnchanging(ClusterState state, KeyId keyId) {
     if (state.work().isChanging(keyId)) {
       throw RefusedException.conflict(

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives images their versions. */
+/** Assigns version numbers to new images. */
 public final class Numbering {
 
   /**
@@ -33,8 +33,9 @@ public final class Numbering {
 
   /**
    * Returns the version for new content. After a restore, numbers are skipped, because a store that
-   * was not compared yet may hold higher ones.
-   */
+   * was not compared yet may hold higher ones. 
+ * @throws RefusedException with {@code CONFLICT} if the name has no numbers left
+ */
   public static VersionId next(ClusterState state, NameId id) {
     int known = Math.max(new NamedVersions(state, id).highestNumber(), UsedNumber.of(state, id));
     int highest = Math.max(known, highestUnknown(state));
@@ -59,13 +60,13 @@ public final class Numbering {
                 : FinishedRestore.highestVersion(state) + RESTORE_GAP);
   }
 
-  /** A journal that was never lost or restored knows all numbers, so reports do not count. */
+  /** Whether a restore has left snapshots unread. Without a restore, unread snapshots do not matter, because the journal knows all version numbers. */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
     return state.find(FinishedRestore.KEY).isPresent()
         && !state.byPrefix(UnreadSnapshots.KIND).isEmpty();
   }
 
-  /** Never true for a confirmed restore: its record stays only while a region is not compared. */
+  /** Whether all stores were read completely since the restore. Never true for a confirmed restore: its record stays only while a region is not compared. */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
         && restore.compared().containsAll(state.images().regions())

@@ -31,10 +31,10 @@ import java.util.stream.Stream;
  * it anyway. An equal disk needs only the key's right, because the sender is asked for no page.
  */
 public record OlderVersions(ClusterState state) {
-  /** How many versions or snapshots are compared, so that a decision takes no longer with more. */
+  /** The most versions or snapshots that are compared, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
-  /** A disk that shares less than this saves too little to pay for its index. */
+  /** The least fraction of common data that a base needs. Less is not worth indexing the base. */
   private static final double MIN_SHARE = 0.05;
 
   /**
@@ -109,20 +109,22 @@ public record OlderVersions(ClusterState state) {
    */
   public Optional<SnapshotId> ofImport(
       TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
-    // Not a shared image, because a ticket would outlive the share.
+    // The base must not be another account's image, because a ticket could outlive the share.
     Predicate<Snapshot> mayRead =
         other ->
             other.account().equals(target.account())
                 && state.imagesOf(other.snapshotId()).anyMatch(isInScope);
     Disk disk = disk(target, position, imported, mayRead);
-    return imported
-        .base()
+    if (target.transfer() == Transfer.FULL) {
+return Optional.empty();
+}
+return imported.base()
         .flatMap(state::snapshot)
         .filter(mayRead)
         .or(() -> equal(disk).filter(mayRead).findFirst())
         .or(() -> mostSimilar(disk).filter(mayRead))
         .map(Snapshot::snapshotId)
-        .filter(base -> target.transfer() != Transfer.FULL);
+        ;
   }
 
   private Disk disk(
@@ -194,7 +196,7 @@ public record OlderVersions(ClusterState state) {
         && importerMayRead(account, versions, disk).orElse(true);
   }
 
-  /** An equal digest is not enough, because a region and an importer together can claim any. */
+  /** Returns the region's usable copies of a disk. They must have the same origin: an equal digest is not enough, because a colluding region and importer can claim any digest. */
   private Stream<Snapshot> copiesIn(RegionId region, Snapshot disk) {
     return state
         .health()
@@ -261,7 +263,7 @@ public record OlderVersions(ClusterState state) {
     return best;
   }
 
-  /** A forged sketch cannot claim more data than its importer has uploaded. */
+  /** Estimates the fraction of the disk's data that the other disk contains. The other's sketch is capped at its stored size, so that a forged sketch cannot claim more. */
   private Optional<Double> share(Disk disk, Snapshot other) {
     long pages = state.segments().plainBytes(other.snapshotId()) / Pages.BYTES + 1;
     return disk.content()
@@ -276,7 +278,7 @@ public record OlderVersions(ClusterState state) {
         .filter(candidate -> !name.isEmpty() && candidate.name().equals(name));
   }
 
-  /** Of two versions that are equally near, the older one is first. */
+  /** Returns the target region's disks of the same name, by distance from this version. Of two versions that are equally near, the older one is first. */
   private Stream<Snapshot> nearest(Disk disk, VersionId version) {
     NamedVersions named = new NamedVersions(state, version.nameId());
     return state

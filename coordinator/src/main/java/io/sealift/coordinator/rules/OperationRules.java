@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class OperationRules {
   private static final String FIELD = "operationId";
 
-  /** For each account and region. Other accounts' verifications wait behind them. */
+  /** The most unfinished verifications of an account in a region, because other accounts' verifications wait behind them. */
   private static final int MAX_VERIFICATIONS = 50;
 
   private OperationRules() {}
@@ -24,7 +24,7 @@ public final class OperationRules {
   /**
    * Returns the image's verification that has not started yet, so that a repeated request joins it.
    *
-   * @throws RefusedException if there is none, and the account has no room for a new one
+   * @throws RefusedException with {@code CONFLICT} if there is none, and the account has no room for a new one
    */
   public static Optional<Operation> queuedVerification(ClusterState state, Image image) {
     List<Operation> unfinished =
@@ -50,10 +50,9 @@ public final class OperationRules {
   }
 
   /**
-   * Returns the operation, or empty if it is already cancelled. An administrator can cancel those
-   * of all accounts.
+   * Returns the account's operation to cancel, or empty if it is already cancelled.
    *
-   * @throws RefusedException if the account has no such operation, or cannot cancel it
+   * @throws RefusedException with {@code NOT_FOUND} if the account has no such operation, or with {@code CONFLICT} if it cannot cancel it
    */
   public static Optional<Operation> toCancel(ClusterState state, AccountId account, CopyJobId id) {
 
@@ -72,7 +71,7 @@ public final class OperationRules {
     return Optional.of(operation);
   }
 
-  /** Returns empty if a cancel now would leave nothing half done. */
+  /** Returns why the operation cannot be cancelled. Empty if a cancel now would leave nothing half done. */
   public static Optional<String> whyNotCancellable(ClusterState state, Operation operation) {
     if (operation.state() != OperationState.RUNNING) {
       return Optional.of("it has ended");

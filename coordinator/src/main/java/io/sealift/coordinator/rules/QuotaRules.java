@@ -43,7 +43,9 @@ public final class QuotaRules {
         .map(quota -> Math.max(0, quota.bytes() - state.usage().storedBytes(account, region)));
   }
 
-  /** Refuses a copy that does not fit. It reserves nothing: each segment is checked again. */
+  /** Refuses a copy that does not fit. It reserves nothing: each segment is checked again. 
+ * @throws RefusedException with {@code QUOTA_EXCEEDED}
+ */
   public static void requireCopyFits(
       ClusterState state,
       AccountId account,
@@ -67,7 +69,9 @@ public final class QuotaRules {
     }
   }
 
-  /** Refuses a change of a quota that is not allowed. A quota may be lower than the usage. */
+  /** Refuses a change of a quota that is not allowed. A quota may be lower than the usage. 
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR}, {@code NO_SUCH_ACCOUNT} or {@code UNKNOWN_REGION}, or with {@code INVALID} for a negative quota
+ */
   public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
     new AccountResources(state, caller).requireAdministrator();
     if (state.account(wanted.account()).isEmpty()) {

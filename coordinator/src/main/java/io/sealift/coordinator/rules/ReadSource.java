@@ -33,15 +33,12 @@ public final class ReadSource {
    *
    * @param mayRead whether the caller could read an image by itself. The source of a failed copy
    *     stays open only for such callers, and while linked disks hold the copy
-   * @throws RefusedException "unavailable" if readers should wait, and any other reason if their
+   * @throws RefusedException with {@code UNAVAILABLE} if readers should wait, and with any other reason if their
    *     reads must fail
    */
   public static Image of(ClusterState state, Image image, Predicate<Image> mayRead) {
     requireEnabledKey(state, image);
-    Image source =
-        image
-            .source()
-            .filter(any -> !image.isFinished())
+    Image source = image.isFinished() ? image : image.source()
             .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
             .filter(from -> state.images().relation(image.account(), from).isPresent())
             .filter(
@@ -85,7 +82,7 @@ public final class ReadSource {
   }
 
   /**
-   * Returns the source, unless the reader has reported it. Then it prefers a copy with the same
+   * Returns the source, unless the reader has reported wrong bytes from it. Then it prefers a copy with the same
    * digests that the reader may read by itself, and that answers. Without one, the source stays,
    * because its other blocks may be right, and the reader checks each one.
    */

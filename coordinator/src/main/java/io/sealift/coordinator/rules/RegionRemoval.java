@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides what the removal of a region costs, and whether it is allowed. */
+/** Computes the impact of removing a region, and decides whether it is allowed. */
 public record RegionRemoval(ClusterState state, RegionId region) {
   private static final int MAX_LINES = 1000;
 
-  /** Visits all images of the region. */
+  /** Returns the data and work that the removal would affect. Scans all images of the region. */
   public RegionRemovalJson of() {
     List<Image> images =
         state.images().in(region).stream()
@@ -91,7 +91,9 @@ public record RegionRemoval(ClusterState state, RegionId region) {
         .toList();
   }
 
-  /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. */
+  /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public void requireAllowed(boolean force) {
     RegionRemovalJson cost = of();
     if (state.regions().equals(Set.of(region))) {
@@ -126,7 +128,9 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     }
   }
 
-  /** Refuses to give up the region's store while the only copy of an image is in it. */
+  /** Refuses to give up the region's store while the only copy of an image is in it. 
+ * @throws RefusedException with {@code CONFLICT}
+ */
   public void requireOtherCopies() {
     requireNone(of().onlyCopies());
   }

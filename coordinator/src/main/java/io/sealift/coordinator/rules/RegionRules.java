@@ -22,7 +22,9 @@ public final class RegionRules {
 
   private RegionRules() {}
 
-  /** Refuses the words of {@code --to all} and {@code --via none}. */
+  /** Refuses the region names "all" and "none", which {@code --to} and {@code --via} reserve.
+ *
+ * @throws RefusedException with {@code INVALID} */
   public static void requireFreeName(RegionId region) {
     if (Set.of("all", NONE).contains(region.value())) {
       throw RefusedException.invalid(
@@ -30,6 +32,9 @@ public final class RegionRules {
     }
   }
 
+/** Returns the region's settings after the change.
+ * @throws RefusedException with {@code UNKNOWN_REGION} for an unknown hub, or {@code INVALID} for a bad calendar or offline limit
+ */
   public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
     RegionSettings old = RegionSettings.of(state, region);
     Optional<RegionId> via =

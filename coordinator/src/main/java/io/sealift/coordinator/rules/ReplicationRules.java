@@ -30,7 +30,9 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   private static final int MAX_KEEP = 10_000;
   private static final Duration MAX_TIME = Duration.ofDays(366);
 
-  /** Returns the name with its new rule. Fields that the request leaves out keep their values. */
+  /** Returns the name with its new rule. Fields that the request leaves out keep their values. 
+ * @throws RefusedException if the name, a region or a key is unknown or unusable, with {@code INVALID} for a bad value or a missing hub, or with {@code FORBIDDEN} for a transfer mode that the settings forbid
+ */
   public NameRecord check(RuleChange request) {
     ImageReference reference = ImageReference.requireOwn(state, account, request.name());
     if (reference.number().isPresent() && reference.image().isEmpty()) {
@@ -76,7 +78,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     return named.with(Optional.of(rule));
   }
 
-  /** Returns the old rule with the request's regions: first its whole list, then single ones. */
+  /** Returns the old rule with the request's regions: a full list applies first, then additions and removals. */
   private ReplicationRule places(RuleChange request, ReplicationRule old) {
     boolean replaces = request.targets().isPresent() || request.allRegions().isPresent();
     boolean all = replaces ? request.allRegions().orElse(false) : old.allRegions();
@@ -121,7 +123,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
         .toList();
   }
 
-  /** Refuses a mode that the settings forbid on a link that the rule may use. */
+  /** Refuses a transfer mode that the settings forbid on a link that the rule may use. */
   private void requireTransfer(NamedVersions named, ReplicationRule rule) {
     List<RegionId> sources =
         named

@@ -70,7 +70,7 @@ public record RuleCopies(
   /** The region has a usable image. */
   public record Present() implements Step {}
 
-  /** A job makes the image. */
+  /** A running job is creating the region's image. */
   public record Running() implements Step {}
 
   /** A copy can start, unless the region has no agent or is busy with another version. */
@@ -118,8 +118,10 @@ public record RuleCopies(
   }
 
   private Optional<RegionAbsence> longestAbsence(RegionId region) {
-    return RegionAbsence.onRouteTo(state(), region)
-        .filter(any -> rule.covers(region) && !rule.optional().contains(region))
+    if (!rule.covers(region) || rule.optional().contains(region)) {
+return Optional.empty();
+}
+return RegionAbsence.onRouteTo(state(), region)
         .min(Comparator.comparing(RegionAbsence::since));
   }
 
@@ -146,10 +148,11 @@ public record RuleCopies(
   /** Says that the region's bandwidth limit allows no copy at any time. */
   public Optional<Blocked> switchedOff(RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
-    return calendar
-        .whyOff(region, now)
-        .filter(any -> calendar.nextChange(now).isEmpty())
-        .map(why -> new Blocked(why, false));
+    Optional<String> why = calendar.whyOff(region, now);
+if (why.isEmpty() || calendar.nextChange(now).isPresent()) {
+return Optional.empty();
+}
+return Optional.of(new Blocked(why.get(), false));
   }
 
   /** Returns why a release waits for the region, unless it only waits for a copy that works. */
@@ -180,13 +183,13 @@ public record RuleCopies(
             .flatMap(image -> Unusable.of(state(), image))
             .or(() -> Unusable.ofRegion(state(), region));
     if (unusable.isPresent()) {
-      // These two need no user: damage is repaired automatically, and a store returns with its
+      // DAMAGED and UNREACHABLE need no user: damage is repaired automatically, and a store returns with its
       // agent.
       ImageStatus status = unusable.get().status();
       return new Blocked(
           unusable.get().reason(),
           status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE,
-          there.filter(image -> status == ImageStatus.KEY_DISABLED).map(this::makeKeyUsable));
+          status == ImageStatus.KEY_DISABLED ? there.map(this::makeKeyUsable) : Optional.empty());
     }
     if (there.isPresent()) {
       return new Present();
@@ -284,7 +287,7 @@ public record RuleCopies(
                 named.isUsable(image) && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
-  /** Each try uses the next source, so that one bad source cannot block the copy. */
+  /** Plans a copy to the region. Each try uses the next source, so that one bad source cannot block the copy. */
   private Step start(VersionId version, RegionId region, int tries) {
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();
@@ -305,7 +308,8 @@ public record RuleCopies(
           !mayReturn);
     }
     Image source = sources.get(tries % sources.size());
-    // Without a key, the copy gets the rule's. Outside of the rule, a lost image keeps its own.
+    // A request without a key gets the rule's key. In a region outside the rule, the replacement of
+// a lost image uses that image's key.
     Optional<KeyReference> key =
         named
             .in(version, region)

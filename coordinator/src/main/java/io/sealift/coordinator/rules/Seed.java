@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * An import that fills an existing version in a region, so that the version need not cross the
  * region's link.
  *
- * @param original one of {@link #originals}
+ * @param original an existing image of the version; see {@link #originals}
  * @param replaced the region's running, failed or lost image of the version
  */
 public record Seed(Image original, Optional<Image> replaced) {

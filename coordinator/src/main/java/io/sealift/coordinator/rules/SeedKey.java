@@ -18,22 +18,23 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What an access key with {@code --allow seed} may import: only a finished version of its names,
+ * Restricts an access key with {@code --allow seed}. It may import only a finished version of its names,
  * into its regions. Such a key is carried to branches, so it must not decide what any host boots.
  * The engine, the check of an import and the routes of its job all ask this type.
  */
 public record SeedKey(ClusterState state, AccountId account, AccessScope scope) {
   private static final String FIELD = "authorization";
 
-  /** Empty for the scope of any other access key. */
+  /** Returns the restrictions of a seed key's scope. Empty for any other access key. */
   public static Optional<SeedKey> of(
       ClusterState state, AccountId account, Optional<AccessScope> scope) {
     return scope.filter(AccessScope::onlySeeds).map(found -> new SeedKey(state, account, found));
   }
 
   /**
-   * Empty for any other access key. Refuses a key that was deleted while its request was on the way
-   * to the engine, because nothing says any more that it could only seed.
+   * Returns the restrictions of the access key with this id. Empty if it is no seed key.
+ *
+ * @throws RefusedException with {@code NOT_PERMITTED} if the key was deleted while its request was in flight, because its scope is then unknown
    */
   public static Optional<SeedKey> withId(
       ClusterState state, AccountId account, String accessKeyId) {
@@ -46,9 +47,12 @@ public record SeedKey(ClusterState state, AccountId account, AccessScope scope) 
     return of(state, account, key.scope());
   }
 
-  /** Compares an import as {@link ImportComparison} does, and refuses all that is no seed. */
+  /** Compares an import as {@link ImportComparison} does, and accepts only a seed.
+ *
+ * @throws RefusedException with {@code NOT_PERMITTED} if the import would create a version or sets an option that only the owner may set, or with {@code CONFLICT} if the version has expired or the region's image is unusable */
   public ImportVerdict verdict(ImportRequest request) {
-    // Without the number and the findings, the refusals below come first. They have better advice.
+    // Compares without the version number and boot findings first, so that the refusals below take
+// precedence. They give better advice.
     ImportVerdict plain =
         compare(request.withVersion(Optional.empty()).withFindings(Optional.empty()));
     RegionId region = new RegionId(request.region());
@@ -82,7 +86,7 @@ public record SeedKey(ClusterState state, AccountId account, AccessScope scope) 
         .verdict();
   }
 
-  /** The owner has chosen these in the rule, or in the cluster's settings. */
+  /** Refuses a signature, encryption key, base or transfer mode. The owner chooses these, for example in the rule, or in the cluster's settings. */
   private static void requireNoChoices(ImportRequest request) {
     if (request.signature().isPresent()) {
       throw RefusedException.notPermitted(FIELD, "a seed key cannot add a signature");
@@ -109,7 +113,9 @@ public record SeedKey(ClusterState state, AccountId account, AccessScope scope) 
         .isPresent();
   }
 
-  /** Refuses a repeated request token, unless its job is a seed in the scope. */
+  /** Refuses a repeated request token, unless its job is a seed in the scope. 
+ * @throws RefusedException with {@code NOT_PERMITTED}
+ */
   public void requireSeed(CopyJobId job) {
     if (state.job(job).filter(this::sees).isEmpty()) {
       throw RefusedException.notPermitted("requestToken", "belongs to a job that is no seed");

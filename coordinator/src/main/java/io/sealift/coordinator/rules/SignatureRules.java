@@ -15,13 +15,13 @@ import java.util.Optional;
 
 /** Decides which signatures of publishers a version keeps. Checking changes nothing. */
 public record SignatureRules(NamedVersions named) {
-  /** Each site gets them with its view, so a stolen key must not be able to add many. */
+  /** The most signatures of one version. Each site gets them with its view, so a stolen key must not be able to add many. */
   static final int MOST_SIGNATURES = 8;
 
   private static final int MOST_KEYS = 32;
   private static final String FIELD = "signature";
 
-  /** Reads the keys of a rule. */
+  /** Parses the SSH public keys that a replication rule trusts, and drops duplicates. */
   static List<PublisherKey> keys(List<String> lines) {
     if (lines.size() > MOST_KEYS) {
       throw RefusedException.invalid(
@@ -39,7 +39,9 @@ public record SignatureRules(NamedVersions named) {
     return List.copyOf(keys.values());
   }
 
-  /** Refuses anything but a signature of this statement for which its version has room. */
+  /** Verifies a publisher's signature of the statement, and returns it.
+ *
+ * @throws RefusedException with {@code INVALID} if it is malformed, {@code SIGNATURE_MISMATCH} if it does not verify, or {@code CONFLICT} if the version has too many signatures */
   public PublisherSignature check(ImageStatement statement, String given) {
     Optional<PublisherSignature> verified;
     try {
@@ -83,7 +85,7 @@ public record SignatureRules(NamedVersions named) {
           .ifPresent(all::remove);
     }
     all.add(signature);
-    return Optional.of(version.withSignatures(all)).filter(any -> all.size() <= MOST_SIGNATURES);
+    return all.size() <= MOST_SIGNATURES ? Optional.of(version.withSignatures(all)) : Optional.empty();
   }
 
   private boolean isOfRule(PublisherSignature signature) {

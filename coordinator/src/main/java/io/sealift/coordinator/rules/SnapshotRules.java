@@ -17,7 +17,9 @@ import java.util.Optional;
 public record SnapshotRules(ClusterState state, AccountId account) {
   private static final int MAX_OF_DISK = 256;
 
-  /** Returns the copy to make: within the region, with the key of the disk. */
+  /** Plans a new snapshot of a disk as a copy within the region, with the key of the disk. 
+ * @throws RefusedException for a malformed field, an unknown group or an unusable disk, or with {@code NO_SUCH_DISK}, {@code SNAPSHOT_BEING_CREATED}, {@code TOO_MANY_SNAPSHOTS} or {@code QUOTA_EXCEEDED}
+ */
   public CopyPlan create(CreateSnapshotRequest request) {
     requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
@@ -56,6 +58,9 @@ public record SnapshotRules(ClusterState state, AccountId account) {
         CopyRules.plainBytes(state, List.of(disk)));
   }
 
+/** Changes a snapshot's name, description or retention period.
+ * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, or for a malformed field
+ */
   public CatalogChange modify(ModifySnapshot change) {
     Snapshot snapshot = new AccountResources(state, account).requireSnapshot(change.snapshotId());
     change.name().ifPresent(name -> FieldRules.name("name", name));

@@ -23,9 +23,12 @@ public record StackRules(ClusterState state, AccountId account) {
   private static final int LEAST_TIMEOUT = 10;
   private static final int MOST_TIMEOUT = 1440;
 
-  /** For each account. A stack can take 100 KB in the memory of every coordinator. */
+  /** The most stacks of one account. A stack can take 100 KB in the memory of every coordinator. */
   private static final int MAX_STACKS = 200;
 
+/** Checks a new stack, without its copies.
+ * @throws RefusedException with {@code INVALID_STACK}, {@code STACK_EXISTS}, {@code UNKNOWN_REGION} or {@code NO_SUCH_GROUP}
+ */
   public void check(StackRequest request) {
     requireWellFormed(request);
     FieldRules.region("region", request.copy().region(), state.regions());
@@ -61,7 +64,9 @@ public record StackRules(ClusterState state, AccountId account) {
     }
   }
 
-  /** Checks a change of a stack. Its copies cannot change, because they exist already. */
+  /** Checks a change of a stack. Its copies cannot change, because they exist already. 
+ * @throws RefusedException with {@code NO_SUCH_STACK}, {@code STACK_NOT_COMPLETE}, {@code INVALID_STACK} or {@code STACK_FIXED}
+ */
   public static void checkUpdate(Stack stack, CopyJob job, UpdateStack update) {
     if (stack.isDeleted()) {
       throw new RefusedException(Reason.NO_SUCH_STACK, "StackId", stack.stackId());
@@ -83,7 +88,9 @@ public record StackRules(ClusterState state, AccountId account) {
     return UUID.nameUUIDFromBytes((Stack.KIND + jobId).getBytes(UTF_8)).toString();
   }
 
-  /** Returns one of the account's stacks, in this region if one is given. */
+  /** Returns one of the account's stacks, in this region if one is given. 
+ * @throws RefusedException with {@code NO_SUCH_STACK}
+ */
   public Stack stack(Optional<String> region, String stackId) {
     return state
         .find(Stack.class, Stack.KIND + stackId)

@@ -25,7 +25,9 @@ import java.util.Optional;
 /** The rules for tags, and for moving objects to a resource group. */
 public record TagRules(ClusterState state, AccountId account) {
 
-  /** Changes the tags of all named objects. If one of them is refused, none is changed. */
+  /** Changes the tags of all named objects. If one of them is refused, none is changed. 
+ * @throws RefusedException for malformed or too many tags, or with {@code NO_SUCH_RESOURCE}, {@code NO_SUCH_KEY} or {@code NO_SUCH_STACK}
+ */
   public CatalogChange change(ChangeTags request) {
     FieldRules.addedTags("tags", request.tags());
     List<Entity> changed = new ArrayList<>();
@@ -89,6 +91,9 @@ public record TagRules(ClusterState state, AccountId account) {
     return FieldRules.merged("tags", left, request.tags());
   }
 
+/** Moves an image or a snapshot to a resource group.
+ * @throws RefusedException with {@code NO_SUCH_GROUP}, {@code NO_SUCH_RESOURCE} or {@code SAME_GROUP}
+ */
   public CatalogChange join(JoinGroup request) {
     AccountResources own = new AccountResources(state, account);
     Optional<String> group = Optional.of(request.groupId());

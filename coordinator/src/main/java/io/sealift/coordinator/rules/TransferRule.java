@@ -8,8 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How copies, imports and exports reach their target if the request does not say it. A rule without
- * an account or link is for all of them.
+ * A setting that gives the default transfer mode of copies, imports and exports. It applies to one account, to one link, or, without either, to all transfers.
  */
 public record TransferRule(Optional<AccountId> account, Optional<Link> link, Transfer transfer) {
   /** The source's region and the target's region. For an import or export, both are the same. */

@@ -13,7 +13,9 @@ import java.util.Optional;
 public final class UsableImages {
   private UsableImages() {}
 
-  /** Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used. */
+  /** Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used. 
+ * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} for a disabled key, and otherwise with {@code IMAGE_NOT_AVAILABLE}
+ */
   public static void require(ClusterState state, Image image) {
     Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
     if (image.status() != ImageStatus.AVAILABLE) {
@@ -27,8 +29,9 @@ public final class UsableImages {
   }
 
   /**
-   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open.
-   */
+   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open. 
+ * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} or {@code IMAGE_NOT_AVAILABLE}
+ */
   public static void requireReadable(ClusterState state, Image image) {
     if (image.status() != ImageStatus.DAMAGED) {
       require(state, image);

@@ -37,10 +37,10 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
 
   private static final Duration CALL_STEP = Duration.ofMillis(200);
 
-  /** With many images, a step is followed by a longer pause, so that the engine stays fast. */
+  /** The pause after a step, as a multiple of its duration, because a step blocks the engine. */
   private static final int PAUSE_FACTOR = 4;
 
-  /** A withdrawn right must still reach the sites within seconds. */
+  /** Caps the pause after a step, so that a revocation still reaches the sites within seconds. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
@@ -80,13 +80,13 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
         });
   }
 
-  /** Takes every message of an agent. Answers claims, but not those from before the start. */
+  /** Answers an agent's claim of its id, unless the claim is old. Ignores all other messages. */
   public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
     if (message instanceof AgentMessage.IdClaimed claim) {
-      agents
-          .answer(claim, at)
-          .filter(any -> isOwner() && at.plusSeconds(1).isAfter(now))
-          .ifPresent(answer -> send(claim.region(), answer));
+      var answer = agents.answer(claim, at);
+if (answer.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
+send(claim.region(), answer.get());
+}
     }
   }
 

@@ -79,7 +79,7 @@ final class ViewDraft {
             new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
-  /** The ids also depend on the signing key, so that a new key signs all pages again. */
+  /** Returns the view's head, with a content hash as the id of each page. The ids also depend on the signing key, so that a new key signs all pages again. */
   ViewHead head(TextSigner signer) {
     String signingKey = signer.verifier().encoded().get(0);
     Map<Integer, String> ids = new TreeMap<>();

@@ -62,7 +62,7 @@ final class ViewProjection {
   private final SecretSealer sealer;
   private final String salt;
 
-  /** By sealed secret. Deriving a key takes longer than describing an image. */
+  /** Caches each access key's public key by its sealed secret, because deriving it is slow. */
   private final Cache<String, Optional<String>> publicKeys =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(100_000).build();
 
@@ -118,7 +118,7 @@ final class ViewProjection {
     state.images().in(region).stream()
         .filter(Image::isFinished)
         .forEach(image -> addImage(state, image, latest, view));
-    // Also an empty list of access keys, which shows after a restore that the site would know more.
+    // Send the revoked access keys even if there are none, so the site can prove that after a restore.
     view.add(Revocations.of(state, Optional.empty()));
     latest.keySet().stream()
         .map(NamedVersions::id)
@@ -189,7 +189,7 @@ final class ViewProjection {
   }
 
   /**
-   * Uses the owner's versions for every reader. Otherwise a version that is shared later would look
+   * Returns the name's history of decisions. Uses the owner's versions for every reader. Otherwise a version that is shared later would look
    * deleted in the entries from before.
    */
   private static NameHistory history(ClusterState state, VersionId latest) {

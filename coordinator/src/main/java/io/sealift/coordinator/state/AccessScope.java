@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What an access key may do, if that is less than its account may.
+ * Restricts an access key to a part of its account's rights.
  *
  * @param regions where it reads and imports; empty for all regions
  * @param images names of the account, as {@code web}, or shared ones, as {@code ACCOUNT/web}; empty
@@ -53,7 +53,7 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return all.stream().filter(image -> covers(holder, image)).toList();
   }
 
-  /** As {@code pull web, db in south}. */
+  /** Describes the scope for users, such as {@code pull web, db in south}. */
   public String words() {
     return allow.name().toLowerCase(Locale.ROOT)
         + (images.isEmpty() ? "" : " " + String.join(", ", images))

@@ -97,12 +97,12 @@ public record Account(
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    /** Whether it has a certificate for Kafka. */
+    /** Whether this key has a producer's certificate for Kafka. */
     public boolean produces() {
       return kafka.orElse(false);
     }
 
-    /** Whether it is enabled, and may read images in the region. It may have expired. */
+    /** Whether this key is enabled, and may read images in the region. Ignores its expiry. */
     public boolean readsIn(RegionId region) {
       return enabled && scope.map(limit -> limit.readsIn(region)).orElse(true);
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param entities as the journal had them; the job or the operation is the first
  * @param images the images of the job, as they were when it was archived
- * @param digest that of the job's image. Its snapshots are not archived, because they hold keys
+ * @param digest the digest of the job's image. Its snapshots are not archived, because they hold keys
  */
 public record ArchivedWork(
     List<Entity> entities, List<Image> images, Optional<ImageDigest> digest) {
@@ -47,7 +47,7 @@ public record ArchivedWork(
   }
 
   /**
-   * Returns the key of a record.
+   * Returns the key of a record in the archive topic.
    *
    * @param kind the kind of its first entity
    */

@@ -26,7 +26,7 @@ public record BackupSigners(RegionId region, Map<String, String> signers) implem
         .orElseGet(() -> new BackupSigners(region, Map.of()));
   }
 
-  /** Keeps the signer of a known ring. */
+  /** Adds the signing key of a ring. If the ring has one already, that one stays. */
   public BackupSigners with(KeyRingId ring, String signer) {
     Map<String, String> more = new HashMap<>(signers);
     more.putIfAbsent(ring.value(), signer);

@@ -48,7 +48,7 @@ public record CatalogEntry(
     Instant createdAt,
     Optional<SnapshotProfile> profile,
     Optional<OfImage> image) {
-  /** More could make an entry too long. The signature of the import is the first. */
+  /** The most publisher signatures in an entry. More could make it too long. The signature of the import is the first. */
   private static final int MOST_SIGNATURES = 4;
 
   // Unknown fields are ignored, because a newer release may have written the manifest.
@@ -63,7 +63,7 @@ public record CatalogEntry(
    * The image that the snapshot was made for.
    *
    * @param disks all its disks in order, including this snapshot
-   * @param signatures the version's first ones, in base64; absent if it has none
+   * @param signatures the version's first publisher signatures, in base64; absent if it has none
    * @param unsigned true if its rule required a signature that it lacked, and otherwise absent
    * @param versionCreatedAt absent unless the version is older than this image
    */
@@ -132,7 +132,8 @@ public record CatalogEntry(
             .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.digest(), disk.geometry()))
             .toList();
     Version version = Version.of(state, image.version());
-    return new OfImage(
+    Instant versionCreatedAt = new NamedVersions(state, version.id().nameId()).createdAt(version.id());
+return new OfImage(
         image.imageId(),
         image.attributes(),
         ImageProfile.of(state, image.imageId()).traits(),
@@ -144,15 +145,13 @@ public record CatalogEntry(
         version.label(),
         version.importedFrom(),
         version.importer(),
-        Optional.of(
-                version.signatures().stream()
+        version.signatures().isEmpty() ? Optional.empty() : Optional.of(version.signatures().stream()
                     .limit(MOST_SIGNATURES)
                     .map(PublisherSignature::value)
                     .toList())
-            .filter(some -> !some.isEmpty()),
-        Optional.of(true).filter(any -> version.has(Version.Status.UNSIGNED)),
-        Optional.of(new NamedVersions(state, version.id().nameId()).createdAt(version.id()))
-            .filter(image.createdAt()::isAfter));
+            ,
+        version.has(Version.Status.UNSIGNED) ? Optional.of(true) : Optional.empty(),
+        image.createdAt().isAfter(versionCreatedAt) ? Optional.of(versionCreatedAt) : Optional.empty());
   }
 
   /** Returns the text for the manifest. Its signature is valid only in this region. */

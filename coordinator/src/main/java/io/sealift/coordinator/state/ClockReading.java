@@ -21,10 +21,10 @@ public record ClockReading(
     implements Entity {
   public static final String KEY = "engine/clock";
 
-  /** The shortest waiting period before a key is destroyed. */
+  /** How long a jump of the wall clock stays unconfirmed at most. Equals the shortest waiting period before a key is destroyed. */
   private static final Duration LONGEST_DOUBT = Duration.ofDays(7);
 
-  /** A new owner of the engine loses at most this much of the engine's time. */
+  /** How often a reading is journaled. A new owner of the engine loses at most this much of the engine's time. */
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   private static final Duration LEAST_JUMP = Duration.ofSeconds(5);
@@ -49,7 +49,7 @@ public record ClockReading(
       return last;
     }
     Instant expected = last.confirmed.plus(passed);
-    // A large jump starts its own wait. Small ones do not, or nightly stops would never be
+    // A large jump restarts the wait for confirmation. Small ones do not, or nightly stops would never be
     // confirmed.
     Duration doubted =
         step.compareTo(LONGEST_DOUBT) > 0 ? Duration.ZERO : passed.plusSeconds(last.doubtedSeconds);
@@ -74,7 +74,7 @@ public record ClockReading(
     return Duration.between(confirmed, wallClock);
   }
 
-  /** Converts a time of the engine for users. */
+  /** Converts an {@code EngineTime} to wall-clock time, for display. */
   public static Instant timeOfDay(ClusterState state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))

@@ -149,7 +149,7 @@ public record CopyTask(
    * Check parts of snapshots for damage.
    *
    * @param maxBytesPerSecond empty for no limit
-   * @param reached for a step of the scrub, its pass after this step
+   * @param reached the scrub's progress after this task; empty if the task is no part of a scrub
    */
   public record Check(
       List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond, Optional<Scrub.Pass> reached)

@@ -14,14 +14,14 @@ import java.util.Optional;
 /**
  * The last report of a host that follows an image.
  *
- * @param account the host's own; the name may be shared with it
+ * @param account the host's account; the followed name may belong to another account that shares it
  * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
  */
 public record Follower(NameId nameId, AccountId account, HostReport report, Instant heardAt)
     implements Entity {
   public static final String KIND = "follower/";
 
-  /** A host reports once an hour, and a large import may delay that. */
+  /** A host counts as silent after this time without a report. It reports once an hour, and a large import may delay that. */
   private static final Duration SILENCE = Duration.ofHours(3);
 
   @Override
@@ -45,7 +45,7 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
   }
 
   /**
-   * Returns the command that makes a new machine follow in the same way, as far as a report tells.
+   * Returns the {@code image follow} command that sets a new machine up like this host. It has placeholders for the options that a report does not contain.
    */
   public Remedy repetition() {
     String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
@@ -63,12 +63,12 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
         "after the join, repeat there with your --trust and other options", "image follow", words);
   }
 
-  /** About the size of its record in a backup, before compression. */
+  /** Returns the approximate size of this record in a backup, before compression. */
   public long bytes() {
     return StrictJson.bytes(report).length;
   }
 
-  /** Whether its template is of a withdrawn version, which may be deleted by now. */
+  /** Whether the host's template is of a withdrawn version, which may be deleted by now. */
   public boolean hasWithdrawn(ClusterState state) {
     return report
         .version()
@@ -82,7 +82,7 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
         .isPresent();
   }
 
-  /** A withdrawn version still counts at an absent site, which could otherwise hide it. */
+  /** Returns the host's state. It is unknown while the host's site is offline, unless the host has a withdrawn version: a site must not be able to hide that by going offline. */
   public FollowerState state(ClusterState state) {
     if (RegionAbsence.of(state, report.region()).isPresent()) {
       return hasWithdrawn(state) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
@@ -90,7 +90,7 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
     return lastKnownState(state);
   }
 
-  /** The {@code EngineTime} up to which its reports could arrive. */
+  /** Returns the {@code EngineTime} up to which the host's reports could arrive: when its site went offline, or else the last clock reading. */
   public Instant knownUntil(ClusterState state) {
     return RegionAbsence.of(state, report.region())
         .map(RegionAbsence::since)
@@ -98,7 +98,7 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
         .orElse(heardAt);
   }
 
-  /** Its state by its last report, also if its site is absent now. */
+  /** Returns the host's state according to its last report, even if the host's site is offline. */
   public FollowerState lastKnownState(ClusterState state) {
     Instant known = knownUntil(state);
     if (report.hasTimer() && heardAt.plus(SILENCE).isBefore(known)) {

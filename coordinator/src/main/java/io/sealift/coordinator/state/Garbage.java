@@ -7,8 +7,7 @@ import io.sealift.model.SnapshotId;
  * A snapshot to be deleted from its region's store. The record is removed once the agents confirm
  * the deletion.
  *
- * @param unfinished whether the journal never asked for its manifest. If it has one, the journal
- *     has gone back in time, and the files stay
+ * @param unfinished whether the journal never asked for its manifest. If the store has a manifest nevertheless, the journal was rolled back, and agents keep the files
  */
 public record Garbage(RegionId region, SnapshotId snapshotId, boolean unfinished)
     implements Entity {

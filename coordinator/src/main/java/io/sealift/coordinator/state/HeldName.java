@@ -5,8 +5,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Images of this name came back when their key became usable again. Its rule waits for a
- * confirmation, because manifests do not record which versions were pinned or withdrawn. Only this
+ * Marks a name after an automatic rebuild has added images to it, because their key became usable again. The name's replication rule waits for an administrator's confirmation, because manifests do not record which versions were pinned or withdrawn. Only this
  * name waits, because any user can enable a key and must not be able to stop other rules.
  *
  * @param since when the rebuild began that brought the first image back
@@ -19,7 +18,7 @@ public record HeldName(NameId id, Instant since) implements Entity {
     return KIND + id;
   }
 
-  /** Whether a name's rule releases and deletes nothing, for this reason or after a restore. */
+  /** Whether a name's rule must release and delete nothing, because the name is held or a restore is unconfirmed. */
   public static boolean isHeld(ClusterState state, NameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }

@@ -31,7 +31,7 @@ public record Hold(
     implements Entity, HoldBuilder.With {
   public static final String KIND = "hold/";
 
-  /** Its ids and its time. */
+  /** The approximate size of a hold's ids and timestamp. */
   private static final long FIXED_BYTES = 128;
 
   public Hold {
@@ -77,12 +77,12 @@ public record Hold(
             || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }
 
-  /** Returns the host and the path for a sentence. */
+  /** Returns {@code host:path} of the linked disk, quoted for a message. */
   public String place() {
     return Quotation.value(host + ":" + path);
   }
 
-  /** About the size of its record in a backup, before compression. */
+  /** Returns the approximate size of this record in a backup, before compression. */
   public long bytes() {
     return FIXED_BYTES + (host + path).getBytes(StandardCharsets.UTF_8).length;
   }

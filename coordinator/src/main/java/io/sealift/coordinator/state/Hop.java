@@ -11,7 +11,7 @@ import java.util.Optional;
  * The region that a target reads in place of its job's source: its hub, or the replacement of a
  * faulty source.
  *
- * @param copy what the target reads there; empty while it waits for the hub
+ * @param copy the copy that the target reads there; empty while it waits for the hub
  */
 public record Hop(RegionId via, Optional<HubCopy> copy) {
   /** The hub's disks in the target's order, with their images and keys. */

@@ -113,12 +113,12 @@ public record Image(
   /** The image that this image was copied from. */
   public record Source(RegionId region, ImageId imageId) {}
 
-  /** Returns its snapshots in the order of its disks, without those that are gone. */
+  /** Returns the image's snapshots in the order of its disks, without those that are gone. */
   public Stream<Snapshot> disks(ClusterState state) {
     return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
   }
 
-  /** Empty if the image has failed. See also {@link #onlyClaimsDigest}. */
+  /** Returns the image's digest, or empty if the image has failed. See also {@link #onlyClaimsDigest}. */
   public Optional<ImageDigest> digest(ClusterState state) {
     List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
     return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
@@ -132,7 +132,7 @@ public record Image(
     return !isFinished() && source.isEmpty();
   }
 
-  /** Returns the digest with the machine that starts from the image. */
+  /** Returns the image's build: its digest with its boot mode, architecture and platform. */
   public Optional<Build> build(ClusterState state) {
     return digest(state).map(ImageProfile.of(state, imageId).traits()::buildOf);
   }

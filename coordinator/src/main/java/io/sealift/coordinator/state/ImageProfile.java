@@ -81,7 +81,7 @@ public record ImageProfile(ImageId imageId, Status status, Traits traits)
           .build();
     }
 
-    /** Takes the boot mode, architecture and platform that these traits leave out from others. */
+    /** Fills in a missing boot mode, architecture and platform from the other traits. */
     public Traits inheriting(Traits other) {
       Optional<String> system = platform.or(other::platform);
       return with()

@@ -30,7 +30,7 @@ public final class ImageStatuses {
         .orElseGet(() -> own(image, ImageProfile.of(state, image.imageId())));
   }
 
-  /** For the ECS interface, which shows all images of a withdrawn version as deprecated. */
+  /** Returns the status for the ECS API, which shows all images of a withdrawn version as deprecated. */
   public static ImageStatus listed(ClusterState state, Image image) {
     ImageStatus status = of(state, image);
     return status == ImageStatus.AVAILABLE
@@ -39,7 +39,7 @@ public final class ImageStatuses {
         : status;
   }
 
-  /** Ignores the region and the key. */
+  /** Returns the image's status without the effects of a missing store or an unusable key. */
   public static ImageStatus own(Image image, ImageProfile profile) {
     return image.status() == ImageStatus.AVAILABLE
             && profile.status() == ImageProfile.Status.DEPRECATED

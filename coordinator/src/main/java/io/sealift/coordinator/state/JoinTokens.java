@@ -10,7 +10,7 @@ import java.util.Optional;
  * The recent join tokens of a region, without their secrets. A restore voids them, because a backup
  * does not know which tokens were used later.
  *
- * @param principal that of the region when the tokens were created. A region that is added again
+ * @param principal the region's Kafka principal when the tokens were created. A region that is added again
  *     has another one, so the tokens do not work for it
  */
 public record JoinTokens(RegionId region, String principal, List<Token> tokens) implements Entity {
@@ -63,7 +63,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
         tokens.stream().map(each -> each.id().equals(changed.id()) ? changed : each).toList());
   }
 
-  /** No token works afterwards. The last one stays without an id, for its choice of an account. */
+  /** Invalidates all tokens. The newest is kept without its id, because its account is the default for the next token. */
   public JoinTokens voided() {
     return with(
         tokens.stream()

@@ -9,7 +9,7 @@ import java.util.List;
 public record JournalRevision(String term, long revision) implements Entity {
   public static final String KEY = "engine/revision";
 
-  /** These records change with each step of a copy. */
+  /** The kinds of records that do not advance the revision. They change with each step of a copy. */
   private static final List<String> UNCOUNTED =
       List.of(SealedSegment.KIND, CopyTask.KIND, TargetCopy.KIND, CopyJob.KIND);
 

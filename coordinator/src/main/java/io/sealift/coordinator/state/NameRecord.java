@@ -28,16 +28,16 @@ public record NameRecord(
     implements Entity {
   public static final String KIND = "name/";
 
-  /** Keeps the record far below the size of a message. The oldest withdrawals are forgotten. */
+  /** The most withdrawn builds, so that the record fits easily into a Kafka message. The oldest withdrawals are forgotten. */
   public static final int MAX_WITHDRAWN = 500;
 
-  /** What a withdrawn version has, or had. */
+  /** The number and build of a withdrawn version. It is kept after the version's deletion. */
   public record Withdrawn(int number, Build build) {}
 
   /**
-   * Lets hosts tell a decision from the replay of an old one. See {@link NameHistory}.
+   * Counts a name's release decisions, so that hosts can tell a new one from the replay of an old one. See {@link NameHistory}.
    *
-   * @param sequence grows with each release, and with each end of one
+   * @param sequence grows with each release, and when a release is taken back
    */
   public record Decided(long sequence, int takenBackUpTo) {
     public static final Decided NOTHING = new Decided(0, 0);
@@ -79,7 +79,7 @@ public record NameRecord(
     return new NameRecord(id, deletedUpTo, rule, withdrawn, Optional.of(next));
   }
 
-  /** Under a rule, a new version waits. Otherwise it is released at once. */
+  /** Returns a new version's status: waiting under a replication rule, and otherwise released. */
   public Version.Status firstStatus() {
     return rule.isPresent() ? Version.Status.WAITING : Version.Status.RELEASED;
   }

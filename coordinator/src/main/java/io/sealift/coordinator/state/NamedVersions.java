@@ -18,8 +18,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * Reads a name's versions from the state. It holds the meaning of {@code latest} for all
- * interfaces.
+ * Reads a name's versions from the state. It defines {@code latest} for all APIs.
  *
  * @param viewer sees only its own images and those that are shared with it
  */
@@ -48,11 +47,10 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
   }
 
   public Optional<Version> find(int number) {
-    return Optional.of(number)
-        .filter(VersionId::isNumber)
-        .map(id::version)
-        .filter(version -> images(version).findAny().isPresent())
-        .map(version -> Version.of(state, version));
+    if (!VersionId.isNumber(number) || images(id.version(number)).findAny().isEmpty()) {
+return Optional.empty();
+}
+return Optional.of(Version.of(state, id.version(number)));
   }
 
   /** Returns the highest number that was ever given; 0 if there is none. */
@@ -221,19 +219,19 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
         && !Restore.holds(state, image.region());
   }
 
-  /** Empty if all of the version's images have failed. See {@link Image#digest}. */
+  /** Returns the version's digest, or empty if all its images have failed. See {@link Image#digest}. */
   public Optional<ImageDigest> digest(VersionId version) {
     return images(version).flatMap(image -> image.digest(state).stream()).findFirst();
   }
 
-  /** Returns what the version's images hold, without the claim of an unfinished import. */
+  /** Returns the builds of the version's images, except the unverified one of an unfinished import. */
   public Stream<Build> builds(VersionId version) {
     return images(version)
         .filter(image -> !image.onlyClaimsDigest())
         .flatMap(image -> image.build(state).stream());
   }
 
-  /** Like {@link #builds}, but also with the claim of an unfinished import. */
+  /** Like {@link #builds}, but includes the unverified build of an unfinished import. */
   public Stream<Build> claimedBuilds(VersionId version) {
     return images(version).flatMap(image -> image.build(state).stream());
   }

@@ -61,7 +61,7 @@ public record Operation(
         Optional.empty());
   }
 
-  /** Whether it is a verification. These take long, so they wait in a queue. */
+  /** Whether this operation is a verification. Verifications take long, so they wait in a queue. */
   public boolean readsImage() {
     return kind instanceof Verification;
   }

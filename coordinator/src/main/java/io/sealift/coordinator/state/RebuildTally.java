@@ -91,7 +91,7 @@ public record RebuildTally(
   /**
    * The snapshots that the store does not have.
    *
-   * @param unreported the first of them. They get their lines at the end, unless a repair has
+   * @param unreported the first of these snapshots. The report lists them when the rebuild ends, unless a repair has
    *     replaced them
    */
   public record Lost(int count, List<SnapshotId> unreported) {

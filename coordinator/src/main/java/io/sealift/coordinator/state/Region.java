@@ -19,9 +19,9 @@ public record Region(RegionId region, int generation, Status status, Optional<In
 
   /** How the region was added, or that it was removed. */
   public enum Status {
-    /** By the setting {@code regions}. */
+    /** Added by the setting {@code regions}. */
     CONFIGURED,
-    /** By an administrator. */
+    /** Added by an administrator's command. */
     ADDED,
     REMOVED
   }
@@ -44,18 +44,11 @@ public record Region(RegionId region, int generation, Status status, Optional<In
    * there can miss a version.
    */
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
-    return of(state, region)
-        .filter(found -> found.status == Status.ADDED && found.replacedAt.isEmpty())
-        .filter(
-            any ->
-                RegionStore.of(state, region).isEmpty()
-                    && state.images().in(region).stream().noneMatch(Image::isFinished))
-        .map(Region::region)
-        .or(
-            () ->
-                RegionSettings.of(state, region)
-                    .via()
-                    .flatMap(hub -> unjoinedOnRouteTo(state, hub)));
+    boolean isAdded = of(state, region).filter(found -> found.status == Status.ADDED && found.replacedAt.isEmpty()).isPresent();
+if (isAdded && RegionStore.of(state, region).isEmpty() && state.images().in(region).stream().noneMatch(Image::isFinished)) {
+return Optional.of(region);
+}
+return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(state, hub));
   }
 
   public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
@@ -83,13 +76,13 @@ public record Region(RegionId region, int generation, Status status, Optional<In
     return new Region(region, generation, Status.REMOVED, Optional.empty());
   }
 
-  /** The region for a new machine. The certificates of the old one open nothing. */
+  /** Returns the region with a higher generation, which invalidates the old machine's certificates. */
   public Region replaced(int lowestGeneration, Instant now) {
     return new Region(
         region, Math.max(lowestGeneration, generation + 1), Status.ADDED, Optional.of(now));
   }
 
-  /** The Kafka user of its agents, which is the common name of their certificates. */
+  /** Returns the Kafka user of the region's agents, which is the common name of their certificates. */
   public String principal() {
     return Principals.agent(region, generation);
   }

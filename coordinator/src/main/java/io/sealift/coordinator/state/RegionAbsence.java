@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  *
  * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
  * @param lastContact the time of day; empty if the engine's owner has never heard the region
- * @param notedSeconds the length when it last passed the waiting time of a rule
- * @param program that of the agent that was heard last; empty like the last contact
+ * @param notedSeconds the length of the absence when it last exceeded a rule's maximum wait
+ * @param program the release of the agent that was heard last; empty like the last contact
  */
 public record RegionAbsence(
     RegionId region,
@@ -40,7 +40,7 @@ public record RegionAbsence(
     return KIND + region;
   }
 
-  /** Returns the length that the journal proves. So the engine and all readers agree on it. */
+  /** Returns the length of the absence by the journal's records alone, so that the engine and all readers agree on it. */
   public long seconds(ClusterState state) {
     Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
     return Math.max(notedSeconds, Duration.between(since, known).toSeconds());

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The rate of a region's calendar that its agents were told last.
+ * The rate limit from a region's bandwidth calendar that was last sent to its agents.
  *
  * @param bytesPerSecond 0 for off, absent for no limit
  * @param agents how many agents share it
@@ -67,7 +67,7 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
     return bytesPerSecond.equals(Optional.of(0L));
   }
 
-  /** Each segment gets at least the lowest rate, so that it ends before its ticket expires. */
+  /** Returns how many segments may run at once. Each gets at least the lowest rate, so that it ends before its ticket expires. */
   private int segmentsAtOnce() {
     return bytesPerSecond
         .map(

@@ -20,10 +20,10 @@ import java.util.TreeMap;
 public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) implements Entity {
   public static final String KIND = "region-traffic/";
 
-  /** More than the two that are shown, so that a wrong clock displaces neither. */
+  /** Users see two months. More are kept, so that a month from a wrong clock evicts neither. */
   private static final int KEPT_MONTHS = 6;
 
-  /** A site reports its own bytes, and their sum must not overflow. */
+  /** Caps a month's total, so that the numbers that a site reports cannot overflow it. */
   private static final long MOST_BYTES = 1L << 60;
 
   public RegionTraffic {
@@ -37,8 +37,7 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
   }
 
   /**
-   * The bytes of a running copy. They are added when it ends, also by a failure. An import has
-   * none.
+   * Returns the bytes that a running copy has received for a snapshot; 0 for an import. They are added to the month's total when the copy succeeds or fails.
    */
   public static long uncounted(ClusterState state, SnapshotId snapshotId) {
     boolean isRunningCopy =

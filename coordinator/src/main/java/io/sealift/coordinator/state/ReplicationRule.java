@@ -68,7 +68,7 @@ public record ReplicationRule(
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
-  /** A region, and the key of its later copies. */
+  /** A region of the rule, and the key that encrypts the rule's future copies there. */
   public record Target(RegionId region, KeyReference keyReference) {}
 
   /** Returns the rule's key that has made a signature. */
@@ -118,7 +118,7 @@ public record ReplicationRule(
             .anyMatch(absence -> absence.seconds(state) >= maxWaitSeconds.orElse(Long.MAX_VALUE));
   }
 
-  /** Empty if the region keeps all versions. */
+  /** Returns how many released versions the region keeps; empty if it keeps all. */
   public Optional<Integer> keep(RegionId region) {
     return Optional.ofNullable(keepIn.get(region)).or(() -> keep);
   }

@@ -41,7 +41,7 @@ public record Restore(
     compared = List.copyOf(compared);
   }
 
-  /** A restore without witnesses. */
+  /** Creates a restore for which no region has shown its {@link Revocations} yet. */
   public Restore(
       Instant at,
       List<RegionId> compared,
@@ -96,12 +96,12 @@ public record Restore(
                 .toList()));
   }
 
-  /** Whether all these regions have reported, and had kept the revocations. */
+  /** Whether all these regions were compared, and have shown their copies of the revocations. */
   public boolean hasHeard(Collection<RegionId> regions) {
     return compared.containsAll(regions) && witnesses.orElse(List.of()).containsAll(regions);
   }
 
-  /** Says how the head office has noticed a loss, while that waits for its confirmation. */
+  /** Returns how lost journal records were detected, while that loss is not confirmed yet. */
   public static Optional<String> unconfirmedLoss(ClusterState state) {
     return of(state).filter(restore -> !restore.confirmed).flatMap(Restore::loss);
   }

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 public record Revocations(Optional<NameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";
 
-  /** For each kind. A site downloads the whole list at each change. */
+  /** The most entries of each kind, because a site downloads the whole list at each change. */
   public static final int MOST = 64;
 
-  /** What was revoked. */
+  /** The type of the revoked object. */
   public enum Kind {
     ACCESS_KEY,
     SHARE,
@@ -54,7 +54,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /**
-   * A site's proof that has changed something.
+   * Records that a site's signed list has brought back a revocation which the journal had lost.
    *
    * @param subject as {@code confirm-restore} lists it
    * @param journal the {@link JournalRevision#journal} that took the proof
@@ -88,7 +88,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /**
-   * Puts an entry in place of its subject's one. In a full list, the oldest of its kind drops out.
+   * Adds an entry, and replaces any other one about the same subject. In a full list, the oldest of its kind drops out.
    */
   public Revocations with(Entry added) {
     List<Entry> all = new ArrayList<>(entries);
@@ -110,7 +110,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     return StrictJson.text(new Revocations(name, shown));
   }
 
-  /** Reads what {@link #text} writes. Empty if this release cannot read it. */
+  /** Parses the output of {@link #text}. Empty if this release cannot read it. */
   public static Optional<Revocations> parse(String text) {
     try {
       return Optional.of(

@@ -74,10 +74,10 @@ public record Scrub(
    * empty.
    */
   public Optional<Instant> dueAt(ClusterState state) {
-    return state
-        .health()
-        .oldest(region)
-        .filter(oldest -> everySeconds > 0)
+    if (everySeconds <= 0) {
+return Optional.empty();
+}
+return state.health().oldest(region)
         .map(Snapshot::createdAt)
         .map(created -> last.map(Ended::startedAt).filter(created::isBefore).orElse(created))
         .map(since -> since.plusSeconds(everySeconds));

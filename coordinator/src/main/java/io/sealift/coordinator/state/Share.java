@@ -46,7 +46,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
       return new Subject(Optional.empty(), Optional.empty(), Optional.of(imageId));
     }
 
-    /** Returns the images that it covers now. */
+    /** Returns the images that this subject covers now. */
     public Stream<ImageId> images(ClusterState state) {
       if (nameId.isEmpty()) {
         return imageId.stream();
@@ -57,7 +57,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
           .flatMap(each -> state.names().images(nameId.get().version(each)).stream());
     }
 
-    /** As {@code alice/web}, {@code alice/web:7} or {@code m-…}. */
+    /** Formats the subject as {@code alice/web}, {@code alice/web:7} or {@code m-…}. */
     @Override
     public String toString() {
       return nameId
@@ -65,7 +65,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
           .orElseGet(() -> imageId.orElseThrow().value());
     }
 
-    /** The shares of a name and of its versions have the same beginning. */
+    /** Returns the prefix of the journal keys. A name and its versions have the same prefix. */
     private String keyPrefix() {
       return KIND
           + nameId.map(name -> "name/" + name).orElseGet(() -> "image/" + imageId.orElseThrow())
@@ -90,7 +90,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
         .toList();
   }
 
-  /** Returns the name of the images that it covers. */
+  /** Returns the name of the images that this share covers. */
   public NameId name(ClusterState state) {
     return subject
         .nameId()

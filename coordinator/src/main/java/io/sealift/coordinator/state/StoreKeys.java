@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public record StoreKeys(List<Needed> needed, List<KeyId> gone) {
   public static final StoreKeys NONE = new StoreKeys(List.of(), List.of());
 
-  /** The limit is needed because an agent could report keys that do not exist. */
+  /** The most keys in each list, because an agent could report keys that do not exist. */
   private static final int MAX_KEYS = 1_000;
 
   /** The highest version of a key that the store names, and one snapshot that names it. */

@@ -44,7 +44,7 @@ public sealed interface Suspended extends Entity {
     }
   }
 
-  /** A share, which has no other record meanwhile. */
+  /** A suspended share. This record replaces the share's own until the restore is confirmed. */
   @JsonTypeName("suspended-share")
   record OfShare(Share share) implements Suspended {
     @Override
@@ -64,8 +64,7 @@ public sealed interface Suspended extends Entity {
   }
 
   /**
-   * A region that an administrator has added. If Kafka has no rules for its agents, they get none
-   * meanwhile.
+   * A suspended region, which an administrator had added. If Kafka has no ACLs for its agents, they get none until the restore is confirmed.
    */
   @JsonTypeName("suspended-region")
   record OfRegion(RegionId region) implements Suspended {

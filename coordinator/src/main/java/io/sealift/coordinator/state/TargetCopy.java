@@ -70,8 +70,10 @@ public record TargetCopy(
 
   /** Returns the source's region or the hub, while the target needs blocks from it. */
   public Optional<RegionId> fetchesFrom(ClusterState cluster) {
-    return snapshots.stream()
-        .filter(disk -> needsLink())
+    if (!needsLink()) {
+return Optional.empty();
+}
+return snapshots.stream()
         .findFirst()
         .flatMap(cluster::snapshot)
         .flatMap(Snapshot::source)
@@ -104,7 +106,7 @@ public record TargetCopy(
 
   /** The hub's copy, while the target reads it. */
   public Optional<Hop.HubCopy> hubCopy() {
-    return hop.filter(way -> !state.isEnd()).flatMap(Hop::copy);
+    return state.isEnd() ? Optional.empty() : hop.flatMap(Hop::copy);
   }
 
   public TargetCopy withFailedAttempt() {
@@ -116,7 +118,7 @@ public record TargetCopy(
     return with().snapshots(others).state(changed).round(round + 1).build();
   }
 
-  /** Empty for the copy of a snapshot, and after the image was deleted. */
+  /** Returns the target's image. Empty for the copy of a snapshot, and after the image was deleted. */
   public Optional<Image> image(ClusterState cluster) {
     return imageId.flatMap(cluster::image);
   }

@@ -15,7 +15,7 @@ public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> 
     implements Entity {
   public static final String KIND = "target-history/";
 
-  /** Enough for about ten rounds. */
+  /** The most states that are kept: enough for about ten retries. */
   static final int MOST = 50;
 
   public TargetHistory {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) implements Entity {
   public static final String KIND = "unread-snapshots/";
 
-  /** The limit is needed because an agent could report keys that do not exist. */
+  /** The most keys that are remembered, because an agent could report keys that do not exist. */
   private static final int MAX_KEYS = 100;
 
   public UnreadSnapshots {

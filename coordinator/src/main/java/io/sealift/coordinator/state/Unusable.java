@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param reason one line for users. It names no key, because other accounts may see the image
  */
 public record Unusable(ImageStatus status, String reason) {
-  /** Returns empty for an image that can be used, or is not finished. */
+  /** Returns why the image cannot be used. Empty if it can, or is not finished. */
   public static Optional<Unusable> of(ClusterState state, Image image) {
     return switch (image.status()) {
       case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
@@ -27,7 +27,7 @@ public record Unusable(ImageStatus status, String reason) {
     };
   }
 
-  /** Returns empty for a snapshot that can be used, or is not finished. */
+  /** Returns why the snapshot cannot be used. Empty if it can, or is not finished. */
   public static Optional<Unusable> of(ClusterState state, Snapshot snapshot) {
     return switch (snapshot.status()) {
       case CREATING -> Optional.empty();
@@ -44,7 +44,7 @@ public record Unusable(ImageStatus status, String reason) {
   }
 
   /**
-   * After a restore, a repaired copy of the snapshot may be in the store. Its manifest can be read
+   * Returns the reason for a lost snapshot. After a restore, a repaired copy of the snapshot may be in the store. Its manifest can be read
    * only when the key is usable again.
    */
   private static Unusable lost(ClusterState state, RegionId region, KeyReference key) {

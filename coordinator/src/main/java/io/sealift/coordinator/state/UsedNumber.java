@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 /**
- * The highest number of a name that a site has proved to be used after a restore. It is no part of
+ * The highest version number of a name that a site has proved to be used after a restore. It is no part of
  * {@link NameRecord#deletedUpTo}, because versions up to this number may still come back.
  */
 public record UsedNumber(NameId id, int number) implements Entity {
@@ -12,7 +12,7 @@ public record UsedNumber(NameId id, int number) implements Entity {
     return KIND + id;
   }
 
-  /** Returns 0 if no site has proved a number. */
+  /** Returns the highest version number that a site has proved for the name; 0 if there is none. */
   public static int of(ClusterState state, NameId id) {
     return state.find(UsedNumber.class, KIND + id).map(UsedNumber::number).orElse(0);
   }

@@ -50,7 +50,7 @@ public record Version(
   }
 
   /**
-   * The way of a version under a rule. Without a rule, a version is released from its start.
+   * The life cycle of a version under a replication rule. Without a rule, a version is released from its start.
    *
    * <pre>
    *   WAITING ──► CANDIDATE ──► READY ──► RELEASED ◄──► WITHDRAWN
@@ -60,17 +60,17 @@ public record Version(
    * <p>A version is UNSIGNED in place of the first three while it lacks a required signature.
    */
   public enum Status {
-    /** Its import runs, or another version is the candidate. Regions may get it already. */
+    /** The version's import runs, or another version is the candidate. Regions may get it already. */
     WAITING,
     /** The one version that is being copied for its release. */
     CANDIDATE,
-    /** All required regions had it. */
+    /** The version has reached all required regions, and waits for its release. */
     READY,
     RELEASED,
-    /** A newer version took its turn, or a rollback passed it. */
+    /** A newer version has overtaken this one before its release, or a rollback has skipped it. */
     SKIPPED,
     WITHDRAWN,
-    /** It takes no turn and no copies, and replaces no other version. */
+    /** The version lacks a required signature. It is not copied or released, and expires no other version. */
     UNSIGNED;
 
     public boolean isOpen() {
@@ -79,7 +79,7 @@ public record Version(
   }
 
   /**
-   * A job of the rule.
+   * The replication rule's last job that copies the version to a region.
    *
    * @param tries 1 for the first job, and one more after each failure
    */
@@ -131,7 +131,7 @@ public record Version(
     return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
   }
 
-  /** A pin ends the grace period, so that it starts again after the pin is removed. */
+  /** Pins or unpins the version. A pin ends retention's grace period, so that it starts again after the pin is removed. */
   public Version withPin(boolean other) {
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A URL that gets messages, with its queue.
+ * A URL that is notified of problems and releases, with its queue of undelivered events.
  *
  * @param origin the URL's scheme, host and port; the rest is a secret
  * @param announced the problems with a queued start, but no queued end
@@ -47,9 +47,7 @@ public record Webhook(
   }
 
   /**
-   * The webhooks that a coordinator serves. The last owner of the engine goes on while Kafka is
-   * down. A backup may hold URLs that were removed later, so a restore needs its confirmation. But
-   * a loss of state is reported, because it is unexpected, and the URLs were in use until then.
+   * Returns the webhooks that this coordinator must notify. Only the last owner of the engine notifies, and it continues while Kafka is down. After a restore it waits for the confirmation, because a backup may hold URLs that were removed later. It does not wait after a detected loss of journal records, because that loss is unexpected, and the URLs were in use until then.
    */
   public static List<Webhook> servedBy(ClusterState state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
@@ -59,6 +57,9 @@ public record Webhook(
     return sends ? all(state) : List.of();
   }
 
+/** Returns the webhook with this id.
+ * @throws RefusedException with {@code NOT_FOUND} if there is none
+ */
   public static Webhook require(ClusterState state, String id) {
     return state
         .find(Webhook.class, KIND + id)

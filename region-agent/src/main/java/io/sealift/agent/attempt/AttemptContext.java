@@ -84,7 +84,9 @@ public final class AttemptContext implements StopSignal {
     return dependencies.agentId();
   }
 
-  /** Returns a ticket of the task, if agents accept it. */
+  /** Returns a ticket of the task, if agents accept it. 
+ * @throws FailureException with {@code NO_TICKET} if the ticket's signer is no longer known
+ */
   public String usable(String ticket) throws FailureException {
     if (!dependencies.tickets().knowsSignerOf(ticket)) {
       throw new FailureException(
@@ -112,7 +114,9 @@ public final class AttemptContext implements StopSignal {
     isAlive = true;
   }
 
-  /** Publishes the result, or a part of it, and returns when it is durable. */
+  /** Publishes the result, or a part of it, and returns when it is durable. 
+ * @throws ReportFailedException if Kafka did not acknowledge the report
+ */
   public void publish(AttemptReport part) throws ReportFailedException {
     alive();
     dependencies.reporter().publish(part);
@@ -161,7 +165,7 @@ public final class AttemptContext implements StopSignal {
     return was;
   }
 
-  /** Tells the engine, without the attempt's thread. If that thread ever continues, it stops. */
+  /** Reports the hung attempt as failed, from another thread. If the attempt's thread ever continues, its next {@link #check} throws. */
   void giveUp(String reason) {
     isGivenUp = true;
     dependencies

@@ -24,7 +24,7 @@ public final class AttemptMetrics {
       failures(code).increment(0);
     }
     readRequests().increment(0);
-    // Without a zero before it, monitoring would miss the first increase.
+    // Register each counter at zero, or monitoring would miss its first increase.
     List.of("copied", "sealed", "zero", "uploaded", "downloaded", "verified").forEach(this::bytes);
     List.of("sealed", "failed").forEach(this::segments);
     for (Class<?> kind : TaskMessage.class.getPermittedSubclasses()) {

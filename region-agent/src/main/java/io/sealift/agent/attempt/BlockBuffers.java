@@ -23,12 +23,12 @@ public final class BlockBuffers {
       this.block = new CheckedBlock(blockBytes);
     }
 
-    /** For ciphertext that arrives; outside the heap. */
+    /** The off-heap buffer that receives ciphertext. */
     public ByteBuffer direct() {
       return direct;
     }
 
-    /** For ciphertext to open. */
+    /** The heap buffer for ciphertext that is to be decrypted. */
     public byte[] cipher() {
       return cipher;
     }
@@ -47,7 +47,7 @@ public final class BlockBuffers {
   private final int maxKept;
   private final Deque<Loan> kept = new ArrayDeque<>();
 
-  /** Keeps at most {@code maxKept} unused loans. */
+  /** Keeps at most {@code maxKept} unused sets of buffers. */
   public BlockBuffers(int maxKept) {
     this.maxKept = maxKept;
   }

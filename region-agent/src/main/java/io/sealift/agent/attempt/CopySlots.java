@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Limits how many attempts do something at once. Some attempts with a rate limit do not count, nor
+ * A fair semaphore that limits how many attempts run at once. Some attempts with a rate limit do not count, nor
  * do attempts that were given up. A job's limit may change while its attempts hold slots. Slots are
  * granted in the order of the requests. Safe for use by many threads.
  */

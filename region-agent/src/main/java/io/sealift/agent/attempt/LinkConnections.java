@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Decides how many connections all pulls from one region use together.
  *
  * <p>A connection sends one window of bytes per round trip, and each lost packet makes its window
- * smaller. So a long link needs several connections. It gets one more than its measured rate needs.
+ * smaller. So a link with high latency needs several connections. It gets one more than its measured rate needs.
  * If the link becomes faster by that, it gets another one. Takes the time as a parameter. Safe for
  * use by many threads.
  */
@@ -25,7 +25,7 @@ public final class LinkConnections {
    */
   private static final int WINDOW_BYTES = 16 << 10;
 
-  /** With a shorter round trip, one connection is as fast as the attempt that reads it. */
+  /** The round-trip time from which a link needs several connections. With a shorter round trip, one connection is as fast as the attempt that reads it. */
   private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** How many round trips one measurement of the rate takes. */
@@ -76,7 +76,7 @@ public final class LinkConnections {
     eager.remove(attempt);
   }
 
-  /** Leaves further connections to other attempts, because each part has one. */
+  /** Records that each part of the attempt has a connection, so further connections go to other attempts. */
   public synchronized void isServed(AttemptId attempt) {
     eager.remove(attempt);
   }
@@ -100,7 +100,7 @@ public final class LinkConnections {
     return true;
   }
 
-  /** Ends a connection of {@link #add}. */
+  /** Releases a connection that {@link #add} has granted. */
   public synchronized void remove() {
     used--;
     further.release();

@@ -8,7 +8,9 @@ public interface Reporter {
   /** Sends a message that may be lost, because the next one replaces it. Never blocks. */
   void hint(ReportMessage message);
 
-  /** Sends a message and returns when it is durable. */
+  /** Sends a message and returns when it is durable. 
+ * @throws ReportFailedException if Kafka did not acknowledge the message
+ */
   void publish(ReportMessage message) throws ReportFailedException;
 
   /** Returns a reporter that adds its messages to this trace. */

@@ -30,7 +30,7 @@ public final class RunningAttempts {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
 
-  /** The first attempt may hang in the older version, and the second one does not read it. */
+  /** The most hung attempts per task. One retry is useful: the first attempt may hang while it reads the delta base, which the second one does not use. */
   private static final int MOST_STUCK_AT_TASK = 2;
 
   private static final class Attempt {
@@ -65,7 +65,7 @@ public final class RunningAttempts {
   }
 
   /**
-   * Must be called on the attempt's thread.
+   * Registers a running attempt. Must be called on the attempt's thread.
    *
    * @param base the older version that the attempt reads
    * @param freeSlot called if the attempt is given up
@@ -83,7 +83,7 @@ public final class RunningAttempts {
     AttemptsRunning message =
         new AttemptsRunning(
             agentId, region, running().map(each -> each.context.progress()).toList());
-    return Optional.of(message).filter(running -> !running.attempts().isEmpty());
+    return message.attempts().isEmpty() ? Optional.empty() : Optional.of(message);
   }
 
   /**
@@ -133,7 +133,9 @@ public final class RunningAttempts {
         .anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
   }
 
-  /** Fails if one more attempt at the task would only cost another thread. */
+  /** Fails if one more attempt at the task would only cost another thread. 
+ * @throws FailureException with {@code STALLED} if two attempts at the task still hang
+ */
   public void requireRetryUseful(AttemptContext next) throws FailureException {
     if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
       throw new FailureException(

@@ -83,7 +83,9 @@ public final class TargetDirectives {
         : "for the directive about its store, region %s %s".formatted(region, needs);
   }
 
-  /** Stops a copy while the directive of its job or its region cannot be followed. */
+  /** Stops a copy while the directive of its job or its region cannot be followed. 
+ * @throws FailureException with {@code NEEDS_UPGRADE} if that directive needs a newer release
+ */
   public void requireUnderstood(CopyJobId job) throws FailureException {
     @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
     if (needs != null) {

@@ -14,22 +14,22 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
   public static final int BLOCK_BYTES = 512 << 10;
 
   /**
-   * An attempt has three buffers to open and check a block, two to compress and seal it, and two
+   * The heap that one attempt needs. It has three buffers to open and check a block, two to compress and seal it, and two
    * for the older version. Each of its three ciphers may need one more.
    */
   static final int ATTEMPT_BYTES = 10 * BLOCK_BYTES;
 
   /**
-   * A connection holds a unit as it arrives. Few units have the largest size, or are being opened.
+   * The heap that one connection needs to buffer a patch window. It is an average, because few windows have the maximum size or are being decrypted.
    */
   static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
 
   /**
-   * A user's transfer needs as much as an attempt. Bytes that have arrived wait in direct memory.
+   * The heap that one upload or download needs: that of an attempt with two connections. Bytes that have arrived wait in direct memory.
    */
   static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
-  /** Attempts with a rate limit, and one that is ready to start or runs on a long link. */
+  /** How many attempts may run in addition to the slots: those with a rate limit, and one that is ready to start or runs on a long link. */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 
   private static final int MAX_USER_TRANSFERS = 48;
@@ -39,27 +39,27 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
     return new TransferMemory(Runtime.getRuntime().maxMemory(), wantedSlots);
   }
 
-  /** For copies from other agents. */
+  /** Bytes of heap for copies from other agents. */
   long copies() {
     return heapBytes / 4;
   }
 
-  /** For files of a bucket that other agents request. */
+  /** Bytes of heap for relaying a bucket's files to other agents. */
   public long relays() {
     return heapBytes * 3 / 32;
   }
 
-  /** For the transfers of users. */
+  /** Bytes of heap for users' uploads and downloads. */
   long users() {
     return heapBytes * 3 / 16;
   }
 
-  /** For the indexes of older versions that patches are made against. */
+  /** Bytes of heap for the page indexes of the older versions that patches are made against. */
   public long pageIndexes() {
     return heapBytes * 3 / 16;
   }
 
-  /** For the units that are being made or applied. */
+  /** Bytes of heap for the patch windows that are being made or applied. */
   public long units() {
     return heapBytes * 5 / 32;
   }
@@ -69,7 +69,7 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
   }
 
-  /** The requests of read sessions that may run at once. A VM must not wait for a slow export. */
+  /** The requests of read sessions that may run at once. They have a separate limit, so that a VM does not wait for a slow export. */
   public int reads() {
     return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
   }
@@ -88,7 +88,7 @@ public record TransferMemory(long heapBytes, int wantedSlots) {
     return slots() + BESIDE_SLOTS;
   }
 
-  /** The connections of long links beside the first ones of the attempts. */
+  /** How many connections high-latency links may open in addition to each attempt's first one. */
   public int furtherConnections() {
     long left = copies() - (long) attempts() * (ATTEMPT_BYTES + CONNECTION_BYTES);
     return (int) Math.max(0, Math.min(LinkConnections.MAX, left / CONNECTION_BYTES));

@@ -27,7 +27,7 @@ final class HeldBackups {
     this.certain = certain;
   }
 
-  /** Ignores a piece that is not the next one. The report then tells the sender where to go on. */
+  /** Appends the next piece of a backup, and ignores pieces out of order. The site's report tells the sender where to resume. */
   void receive(ViewMessage.BackupPiece piece) {
     Optional<String> id = Optional.of(piece.backupId());
     if (piece.offset() == 0 && !id.equals(receiving)) {

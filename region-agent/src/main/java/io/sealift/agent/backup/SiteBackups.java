@@ -55,7 +55,7 @@ public final class SiteBackups implements AutoCloseable {
   private @Nullable BackupsChecked reported;
   private long checks;
 
-  /** Does nothing yet. {@code certain} decides when old backups go, so it must never be ahead. */
+  /** Creates the service without starting it. The clock {@code certain} decides when old backups are deleted, so it must never be ahead. */
   public SiteBackups(
       AgentName agent,
       RegionKeyRing ring,
@@ -71,7 +71,7 @@ public final class SiteBackups implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Earlier messages are dropped, because they are old records of the topic. */
+  /** Starts the periodic check. Messages received before this call are dropped, because they are old records of the topic. */
   public void start() {
     wanted.set(Optional.empty());
     piece.set(Optional.empty());
@@ -90,7 +90,7 @@ public final class SiteBackups implements AutoCloseable {
   void check() {
     boolean isRepetition = checks++ % QUIET_CHECKS == 0;
     Optional<KeyRingCopy> copy = copy();
-    // Without the ring, its disk may be unmounted. Then the pinned key only seems to be missing.
+    // Answer only if the ring exists: on an unmounted disk, the pinned key would seem missing.
     Optional<KeyRingSaved> saved =
         copy.flatMap(own -> wanted.getAndSet(Optional.empty()).flatMap(keys -> save(own, keys)));
     Optional<PublicRecoveryKey> pinned = Optional.empty();
@@ -119,7 +119,7 @@ public final class SiteBackups implements AutoCloseable {
       reporter.accept(report);
       reported = report;
     }
-    // After the report, because a coordinator takes only a backup of the reported state.
+    // Send the backup after the report: a coordinator accepts only a backup of the reported state.
     saved.ifPresent(reporter);
   }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an agent keeps for its next start and for the doctor. The file has no secret, and may be
+ * The diagnostic state that an agent saves for its next start and for the doctor. The file has no secret, and may be
  * deleted.
  *
  * @param aliveAt renewed each minute, so it dates a crash
@@ -64,8 +64,7 @@ public record AgentNotes(
   }
 
   /**
-   * Returns the notes of the next process. Notes that it cannot write may be older than the last
-   * process.
+   * Returns the state after a restart, with the downtime added. If the file is not writable, it may be stale, so the downtime's cause is unknown.
    */
   AgentNotes restarted(Instant now, boolean isWritable) {
     return first(now)
@@ -105,7 +104,7 @@ public record AgentNotes(
             .toList());
   }
 
-  /** Whether another process still writes these notes. */
+  /** Whether another process still writes this state's file. */
   boolean belongsToOther() {
     return !hasEnded
         && bootId.equals(BootId.OWN)

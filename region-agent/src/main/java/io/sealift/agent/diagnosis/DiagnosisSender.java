@@ -55,7 +55,7 @@ public final class DiagnosisSender {
   private Optional<Instant> cutOffSince = Optional.empty();
   private Optional<Quotation> cause = Optional.empty();
 
-  /** The first step reports, so that the head office has a result before anybody asks. */
+  /** Creates a sender that reports in its first {@link #step}, so that the head office has a result before anybody asks. */
   public DiagnosisSender(AgentName name, Patient agent, Notebook notebook) {
     this.name = name;
     this.agent = agent;
@@ -64,7 +64,7 @@ public final class DiagnosisSender {
     this.wanted = tried;
   }
 
-  /** Keeps only the last request, so a flood needs no memory. */
+  /** Records a request for a diagnosis. Only the last one is kept, so a flood of requests needs no memory. */
   public void heard(ViewMessage message) {
     if (message instanceof ViewMessage.DiagnosisWanted request) {
       wanted = request.request();
@@ -85,16 +85,13 @@ public final class DiagnosisSender {
       reportedFailures = Optional.empty();
       cause = pay(unasked, NETWORK_BYTES, steady) ? findCause() : Optional.empty();
     }
-    // A short silence without a fault is only a slow start or a busy broker.
-    cutOffSince
-        .filter(since -> cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now()))
-        .ifPresent(
-            since ->
-                notebook.change(
-                    notes ->
-                        notes.away(
-                            new AwayPeriod(
-                                AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause))));
+    // Record an outage only if it has a cause or lasts: a short one may just be a busy broker.
+    if (cutOffSince.isPresent()) {
+Instant since = cutOffSince.get();
+if (cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())) {
+notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
+}
+}
     if (!isCutOff) {
       cutOffSince = Optional.empty();
       reportIfDue(request, steady);
@@ -150,7 +147,7 @@ public final class DiagnosisSender {
         AgentNotes.tail(notes.log(), logCharacters));
   }
 
-  /** Reports why the agent ends, because nobody can ask it afterwards. */
+  /** Reports why the agent ends, because it cannot be asked afterwards. */
   public void failed(String reason) throws InterruptedException {
     Optional<Quotation> failure = Optional.of(notebook.redaction().quote(reason));
     notebook.change(notes -> notes.withFailure(failure));

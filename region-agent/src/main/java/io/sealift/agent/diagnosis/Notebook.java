@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Keeps an agent's notes in memory, and in their file while the disk allows that. Thread-safe. */
+/** Keeps an agent's diagnostic state in memory, and saves it to a file while the disk is writable. Thread-safe. */
 public final class Notebook {
   private static final Duration ALIVE = Duration.ofMinutes(1);
 
@@ -33,7 +33,7 @@ public final class Notebook {
   private AgentNotes notes;
   private Optional<AgentNotes> saved = Optional.empty();
 
-  /** Reads the notes of the last process, and writes nothing yet. */
+  /** Loads the state that the previous process saved, and writes nothing yet. */
   public Notebook(
       Optional<Path> file, RecentLog log, Supplier<Redaction> secrets, InstantSource clock) {
     this.file = file;
@@ -60,7 +60,7 @@ public final class Notebook {
     return secrets.get();
   }
 
-  /** True for an agent that somebody starts by hand while its service runs. */
+  /** Whether another running process owns the file, as when an agent is started by hand while its service runs. */
   public boolean belongsToOther() {
     return file.flatMap(AgentNotes::read).filter(AgentNotes::belongsToOther).isPresent();
   }
@@ -69,7 +69,7 @@ public final class Notebook {
     notes = change.apply(notes);
   }
 
-  /** Returns the notes with the newest lines of the log. */
+  /** Returns the diagnostic state with the newest lines of the log. */
   public synchronized AgentNotes current() {
     List<String> newest = log.lines();
     if (!newest.equals(lines)) {
@@ -81,7 +81,7 @@ public final class Notebook {
     return notes;
   }
 
-  /** Writes the notes if they have changed, and otherwise once a minute. */
+  /** Saves the diagnostic state if it has changed, and otherwise once a minute. */
   public synchronized void save() {
     boolean isRecent = Duration.between(notes.aliveAt(), now()).abs().compareTo(ALIVE) < 0;
     if (file.isEmpty() || (isRecent && saved.equals(Optional.of(current())))) {
@@ -92,7 +92,7 @@ public final class Notebook {
     try {
       AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
     } catch (IOException e) {
-      // The check of this disk names the cause, and the log in memory still reaches the head
+      // Ignored: the disk check reports the cause, and the log in memory still reaches the head
       // office.
     }
   }

@@ -67,7 +67,7 @@ public final class DataKey implements AutoCloseable {
     return Hkdf.derive(bytes, salt, info, LENGTH);
   }
 
-  /** Returns a signer that lasts as long as this key. */
+  /** Returns a signer with a key that is derived from this data key. */
   public TextSigner signer() {
     return new TextSigner(List.of(derive(new byte[LENGTH], SIGNER_LABEL)));
   }

@@ -74,7 +74,9 @@ public record Manifest(
         .map(CatalogText::new);
   }
 
-  /** Decrypts the hashes of the segments. The caller must still compare their digest. */
+  /** Decrypts the hashes of the segments. The caller must still compare their digest. 
+ * @throws EnvelopeException if the hashes were sealed under another key, are malformed, or do not match the manifest's segments
+ */
   public DiskHashes openHashes(DataKey dataKey) throws EnvelopeException {
     byte[] encoded =
         hashes

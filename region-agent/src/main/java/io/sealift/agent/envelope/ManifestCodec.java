@@ -44,7 +44,7 @@ public final class ManifestCodec {
 
   private ManifestCodec() {}
 
-  /** {@code dataKey} must be the key that sealed the segments. */
+  /** Returns the manifest's file, with its HMAC. {@code dataKey} must be the key that sealed the segments. */
   public static byte[] encode(Manifest manifest, DataKey dataKey) {
     if (manifest.segments().size() > MAX_SEGMENTS) {
       throw new IllegalArgumentException(
@@ -62,7 +62,9 @@ public final class ManifestCodec {
     return file;
   }
 
-  /** Reads a manifest without authenticating it: see {@link UnverifiedManifest}. */
+  /** Reads a manifest without authenticating it: see {@link UnverifiedManifest}. 
+ * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the file is not a well-formed manifest
+ */
   public static UnverifiedManifest parse(byte[] file) throws EnvelopeException {
     if (file.length > MAX_LENGTH || file.length < START.length + AFTER_BODY) {
       throw new EnvelopeException("manifest cannot have %d bytes".formatted(file.length));

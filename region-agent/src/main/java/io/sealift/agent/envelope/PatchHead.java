@@ -14,7 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The table of a segment's patch: the hashes of its blocks, and where its units are in the file.
+ * The table of a segment's patch: the hashes of its blocks, and where its windows (units) are in the file.
  *
  * <pre>
  * file  = salt (32) ‖ sealed table ‖ sealed units, in the order of their blocks
@@ -22,15 +22,15 @@ import java.util.List;
  *         this block; or -1 if the block is in the unit before; or 0 if it is in none
  * </pre>
  *
- * @param hashes only the digest proves them
+ * @param hashes untrusted until they are checked against the disk digest
  */
 public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
   private static final int ENTRY_LENGTH = BlockHash.LENGTH + Integer.BYTES;
   private static final int CONTINUES = -1;
 
-  /** The blocks of a unit, and its sealed bytes in the file. */
+  /** The blocks that a patch window builds, and the range of its sealed bytes in the patch file. */
   public record Place(Blocks blocks, ByteRange range) {
-    /** Returns the place of a unit with this many bytes before sealing. */
+    /** Returns the location of a patch window with this many bytes before sealing. */
     public static Place at(long offset, Blocks blocks, int unitBytes) {
       return new Place(
           blocks, new ByteRange(offset, offset + unitBytes + SegmentFormat.TAG_LENGTH));
@@ -49,14 +49,14 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
     units = List.copyOf(units);
   }
 
-  /** Number of bytes before the first unit. */
+  /** Number of bytes in a patch file before its first window. */
   public static int length(SnapshotGeometry geometry, int segment) {
     return SegmentFormat.SALT_LENGTH
         + geometry.blocksIn(segment) * ENTRY_LENGTH
         + SegmentFormat.TAG_LENGTH;
   }
 
-  /** Whether one of the units has the same blocks and bytes as this place. */
+  /** Whether the patch has a window with the same blocks and the same byte range. */
   public boolean has(Place place) {
     return units.stream()
         .anyMatch(
@@ -90,7 +90,7 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
     return table.array();
   }
 
-  /** Reads a table. Refuses units that are longer than their limit, or than their blocks. */
+  /** Reads a table. Refuses patch windows that are longer than their limit, or than their blocks. */
   static PatchHead of(SnapshotGeometry geometry, int segment, byte[] table)
       throws EnvelopeException {
     BitSet data = new BitSet();

@@ -10,11 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The cipher of one patch file. A patch tells about both versions, so its key needs both: the newer
+ * The cipher of one patch file. A patch reveals data of both versions, so its key needs both: the newer
  * one's data key, and a {@linkplain DiskHashes#secret secret} of the older one's content.
  *
  * <p>A patch that is made again may have other bytes, so each file has a new salt. The nonce is u32
- * 0 for the table or 1 for a unit, and u64 for the unit's first block. Safe for use by many
+ * 0 for the table or 1 for a patch window, and u64 for the window's first block. Safe for use by many
  * threads.
  */
 public final class PatchKey implements AutoCloseable {
@@ -27,10 +27,10 @@ public final class PatchKey implements AutoCloseable {
   private final byte[] salt;
   private final AeadCipher cipher;
 
-  /** All that the keys of one patch need. The data key stays open, and belongs to the caller. */
+  /** The secrets from which the keys of one patch's files are derived. The data key stays open, and belongs to the caller. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   public record Source(DataKey newer, SealContext content, byte[] olderSecret) {
-    /** Returns the key for a new file. It must seal each unit, and the table, at most once. */
+    /** Returns the key for a new file. It must seal each patch window, and the table, at most once. */
     public PatchKey draw(int segment) {
       return new PatchKey(this, segment, Salts.draw());
     }
@@ -55,7 +55,7 @@ public final class PatchKey implements AutoCloseable {
     Arrays.fill(key, (byte) 0);
   }
 
-  /** Returns the bytes before the first unit. */
+  /** Seals the table, and returns the start of the patch file: the salt and the sealed table. */
   public byte[] seal(PatchHead head) {
     byte[] table = seal(TABLE, 0, head.table());
     return ByteBuffer.allocate(salt.length + table.length).put(salt).put(table).array();
@@ -65,13 +65,16 @@ public final class PatchKey implements AutoCloseable {
     return seal(UNIT, unit.blocks().numbers()[0], unit.bytes());
   }
 
-  /** Opens the first {@link PatchHead#length} bytes of the file. */
+  /** Opens the first {@link PatchHead#length} bytes of the file. 
+ * @throws EnvelopeException if the table is malformed, was altered, or is for another delta base
+ */
   public PatchHead openHead(byte[] head) throws EnvelopeException {
     return PatchHead.of(
         geometry, segment, open(TABLE, 0, Arrays.copyOfRange(head, salt.length, head.length)));
   }
 
-  /** Opens the bytes at a unit's place. */
+  /** Authenticates and decrypts one patch window.
+ * @throws EnvelopeException if the window was altered, or is for another delta base */
   public Unit open(PatchHead.Place place, byte[] sealed) throws EnvelopeException {
     return new Unit(place.blocks(), open(UNIT, place.firstBlock(), sealed));
   }

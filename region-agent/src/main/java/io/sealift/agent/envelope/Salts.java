@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import java.security.SecureRandom;
 
-/** Draws the salts of segment files and messages. Safe for use by many threads. */
+/** Generates the salts of segment files and messages. Safe for use by many threads. */
 public final class Salts {
   private static final SecureRandom RANDOM = new SecureRandom();
 

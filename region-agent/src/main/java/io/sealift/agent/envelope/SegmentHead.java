@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * The decrypted block table of a segment file. It is authentic, but any holder of the data key can
- * write one. Only the digest proves its hashes.
+ * write one. So its hashes must still be checked against the disk digest.
  *
  * <p>Immutable; safe for use by many threads. {@code block} is an index within the segment.
  */
@@ -92,7 +92,7 @@ public final class SegmentHead {
   }
 
   /**
-   * Whether this receipt was issued for this head. Otherwise the file of an older attempt, which is
+   * Whether this receipt was issued for this head. Without this check, the file of an older attempt, which is
    * authentic, could replace the current one.
    */
   public boolean matches(SegmentReceipt receipt) {

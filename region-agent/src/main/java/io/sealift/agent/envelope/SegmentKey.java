@@ -57,7 +57,7 @@ final class SegmentKey implements AutoCloseable {
     context.encodeGeometry(blockDataPlace);
   }
 
-  /** Proves that a file was sealed under this key. Not a secret. */
+  /** The key commitment, which proves that a file was sealed under this key. Not a secret. */
   byte[] commitment() {
     return commitment;
   }
@@ -79,7 +79,7 @@ final class SegmentKey implements AutoCloseable {
     return cipher;
   }
 
-  /** Returns bytes that look like frames without the key. Allowed once for each key. */
+  /** Returns padding that is indistinguishable from encrypted frames. Call it only once per key, because its nonce is fixed. */
   byte[] padding(int length) {
     byte[] padding = new byte[length];
     noncePlace.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The head of a file that an attempt has left. Until a file gets its table, each entry holds a
+ * The head of a partial segment file, which an interrupted attempt has left behind. Until a file gets its table, each entry holds a
  * <em>note</em> that was sealed right after its block was written. So the blocks can be read after
  * any interruption. They are then sealed again under a new salt, so no nonce is used twice.
  *
@@ -14,7 +14,7 @@ import java.util.Optional;
  * note = AES-GCM(u32 length of the frame ‖ tag of the frame ‖ u64 bytes received so far) ‖ tag
  * </pre>
  *
- * <p>Damage makes blocks unknown, and is no error. Used by one thread at a time.
+ * <p>A damaged note is not an error: its block counts as missing. Used by one thread at a time.
  */
 public final class UnfinishedHead implements AutoCloseable {
   static final int NOTE_LENGTH = SegmentFormat.ENTRY_HASH_OFFSET + Long.BYTES;
@@ -59,7 +59,7 @@ public final class UnfinishedHead implements AutoCloseable {
     }
   }
 
-  /** The bytes that had crossed the link for this segment. A finished file no longer says that. */
+  /** The bytes that had crossed the link for this segment. It is 0 for a finished file, which does not record it. */
   public long receivedBytes() {
     return receivedBytes;
   }
@@ -70,8 +70,7 @@ public final class UnfinishedHead implements AutoCloseable {
   }
 
   /**
-   * Decrypts a frame, from the start of one array to the start of another. False if these are other
-   * bytes.
+   * Decrypts a frame, from the start of one array to the start of another. Returns false if the ciphertext fails authentication.
    */
   public boolean open(int block, byte[] ciphertext, byte[] frame) {
     int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;

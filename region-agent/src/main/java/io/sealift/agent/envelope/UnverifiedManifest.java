@@ -33,7 +33,7 @@ public final class UnverifiedManifest {
       SnapshotGeometry geometry,
       WrappedKey wrappedKey) {}
 
-  /** Gives the whole content, unless that needs a newer release. */
+  /** Supplies the parsed manifest, or throws if parsing it needs a newer release. */
   interface Claims {
     Manifest get() throws EnvelopeException;
   }
@@ -69,7 +69,9 @@ public final class UnverifiedManifest {
     return claims.get();
   }
 
-  /** Returns the manifest after proving that it was written under this data key. */
+  /** Returns the manifest after proving that it was written under this data key. 
+ * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the HMAC does not match, or {@code NEEDS_UPGRADE} if the manifest is authentic but needs a newer release
+ */
   public Manifest verify(DataKey dataKey) throws EnvelopeException {
     if (!MessageDigest.isEqual(
         hmac(dataKey, new SealContext(head.sealId(), head.geometry()), body), hmac)) {

@@ -14,7 +14,9 @@ import io.sealift.protocol.message.SourceSnapshot;
  */
 public record GrantedKeys(
     SourceAgents agents, SourceClient client, KeyCache<SourceSnapshot> cache) {
-  /** Returns the key of a source snapshot, from the cache or by a new grant. */
+  /** Returns the key of a source snapshot, from the cache or by a new grant. 
+ * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
+ */
   public DataKey get(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     return cache.get(source, () -> request(source, ticket, trace, stop));
@@ -22,8 +24,9 @@ public record GrantedKeys(
 
   /**
    * Returns the key of a source snapshot by a new grant. Preflight uses this to test the grant
-   * itself.
-   */
+   * itself. 
+ * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
+ */
   public DataKey grant(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     return cache.renew(source, () -> request(source, ticket, trace, stop));

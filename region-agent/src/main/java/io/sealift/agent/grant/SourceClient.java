@@ -34,13 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests the data keys and manifests of snapshots from agents of the source region, and answers
- * their surveys. Safe for use by many threads.
+ * Requests the data keys and manifests of snapshots from agents of the source region, and answers their requests for fingerprints. Safe for use by many threads.
  */
 public final class SourceClient {
   public static final String GRANTS = "/v1/grants";
 
-  /** The snapshot's id follows. */
+  /** The path prefix for manifests, which is followed by the snapshot's id. */
   public static final String MANIFESTS = "/v1/manifests/";
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceClient.class);
@@ -72,8 +71,9 @@ public final class SourceClient {
    * Requests the data key of the ticket's snapshot. The caller must close the key.
    *
    * @param expected the sealed content that the snapshot must still hold
-   * @param trace the span that needs the key
-   */
+   * @param trace the span that needs the key 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code NEEDS_UPGRADE}, or the code of the source's key service or store
+ */
   public DataKey request(
       AgentRegistered agent, String ticket, SealId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
@@ -91,8 +91,9 @@ public final class SourceClient {
    * Requests the manifest file of a snapshot, which is not authenticated yet.
    *
    * @param ticket the ticket for the snapshot's segments
-   * @param trace the span that needs the manifest
-   */
+   * @param trace the span that needs the manifest 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code SOURCE_GONE} if the snapshot was deleted, {@code TICKET_REFUSED}, or the code of the source's store
+ */
   public String manifest(
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
@@ -104,10 +105,11 @@ public final class SourceClient {
   }
 
   /**
-   * Sends a reply in a survey. Returns the source's next question, or empty if it has none.
+   * Sends a reply in a fingerprint exchange. Returns the source's next question, or empty if it has none.
    *
-   * @param ticket the ticket for the snapshot's segments
-   */
+   * @param ticket the ticket for the snapshot's segments 
+ * @throws FailureException with {@code UNSUPPORTED} if the source refuses the exchange or its question is malformed; otherwise as {@link #manifest} does
+ */
   public Optional<byte[]> survey(
       AgentRegistered agent,
       SnapshotId snapshot,
@@ -128,10 +130,8 @@ public final class SourceClient {
 
   static Optional<byte[]> question(String answer) throws FailureException {
     try {
-      return Optional.of(
-              PeerJson.read(answer.getBytes(StandardCharsets.UTF_8), SurveyQuestion.class)
-                  .question())
-          .filter(question -> question.length > 0);
+      byte[] question = PeerJson.read(answer.getBytes(StandardCharsets.UTF_8), SurveyQuestion.class).question();
+return question.length > 0 ? Optional.of(question) : Optional.empty();
     } catch (NewerReleaseException e) {
       throw needsUpgrade("the source's question", e);
     } catch (IOException e) {
@@ -142,7 +142,7 @@ public final class SourceClient {
   /**
    * The answer to a {@link SurveyReply}.
    *
-   * @param question base64 in JSON; empty if the survey is complete
+   * @param question base64 in JSON; empty if the fingerprint exchange is complete
    */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record SurveyQuestion(byte[] question) {}

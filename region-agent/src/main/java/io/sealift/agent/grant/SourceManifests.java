@@ -42,12 +42,12 @@ public final class SourceManifests {
   }
 
   /**
-   * Returns the manifest of the task's source. Fails with {@code DIGEST_MISMATCH} if it describes
-   * other bytes than the task.
+   * Returns the manifest of the task's source. 
    *
    * @param dataKey seals the source
-   * @param ticket the ticket for the snapshot's segments
-   */
+   * @param ticket the ticket for the snapshot's segments 
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link SourceClient#manifest} does
+ */
   public Checked get(
       TaskMessage.CopySegment task,
       DataKey dataKey,
@@ -62,7 +62,7 @@ public final class SourceManifests {
     @Nullable Checked checked = other == null ? null : await(other, stop);
     try {
       if (checked == null) {
-        // Also after another attempt failed, maybe only because its job was paused.
+        // Also fetch it if another attempt's request failed: that job may only have been paused.
         checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
       checked.hashes().require(task.snapshot().digest());

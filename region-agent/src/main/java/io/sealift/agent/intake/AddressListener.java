@@ -33,7 +33,7 @@ public final class AddressListener implements RecordHandler {
   private final RecordAge age;
   private final RecordHandler next;
 
-  /** The steady clock is that of the registry. */
+  /** {@code steady} must be the monotonic clock that the agent registry uses. */
   public AddressListener(
       AgentRegistry agents, InstantSource steady, RecordAge age, RecordHandler next) {
     this.agents = agents;
@@ -82,7 +82,7 @@ public final class AddressListener implements RecordHandler {
     }
   }
 
-  /** An agent counts as heard until a coordinator says otherwise, also after a failed call. */
+  /** Marks all running agents as live again, even after a failed call. An agent counts as running until a coordinator reports it as silent or gone. */
   public synchronized void refresh() {
     running.values().forEach(agent -> agents.heard(agent, steady.instant()));
   }

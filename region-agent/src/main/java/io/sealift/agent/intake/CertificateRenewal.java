@@ -18,8 +18,7 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Shows the agent's certificate for Kafka to the coordinators, and stores the renewed one. Only
- * public data travels. Has a thread.
+ * Sends the agent's Kafka client certificate to the coordinators, and stores the renewed one that they return. The private key is never sent. Runs on a background thread.
  */
 public final class CertificateRenewal implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(5);
@@ -49,7 +48,7 @@ public final class CertificateRenewal implements AutoCloseable {
     timer.repeat(Duration.ZERO, CHECK, this::check);
   }
 
-  /** Sends it again, because no coordinator may have listened at the start. */
+  /** Sends the certificate again, in case no coordinator was running when the agent started. */
   public void showSoon() {
     timer.once(this::show);
   }
@@ -65,7 +64,7 @@ public final class CertificateRenewal implements AutoCloseable {
     if (isTurn || isUrgent) {
       show();
     }
-    // Not at the start, when a renewal may be on its way.
+    // Do not warn at the first check, because a renewal may be on its way.
     if (isTurn && checks > 0 && end.isBefore(wasRenewed ? now : now.plus(Expiry.WARNING))) {
       warnings.warn(own.file().toString(), end, now);
     }

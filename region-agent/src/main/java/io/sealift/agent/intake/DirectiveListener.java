@@ -99,7 +99,7 @@ public final class DirectiveListener extends AgeAwareHandler {
     }
   }
 
-  /** If a directive needs a newer release, its key still tells what must stop. */
+  /** Decodes a directive. If it needs a newer release, its record key still names the right, job or key that must be blocked. */
   private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
     try {
       return codec.decode(value);
@@ -114,8 +114,7 @@ public final class DirectiveListener extends AgeAwareHandler {
   }
 
   /**
-   * Coordinators remove the keys of silent ones. But after a loss of Kafka, only agents still know
-   * these keys.
+   * Drops the ticket keys of coordinators that have stopped announcing them. Usually another coordinator withdraws such keys, but after a loss of Kafka only the agents know them.
    */
   private void forgetSilent(String heard) {
     missed.remove(heard);

@@ -41,7 +41,7 @@ public final class Heartbeat implements AutoCloseable {
     this.registration = registration;
   }
 
-  /** Registers at once. */
+  /** Registers the agent at once, and then periodically. */
   public void start() {
     started = true;
     timer.repeat(Duration.ZERO, Pace.TICK, this::speak);
@@ -50,8 +50,8 @@ public final class Heartbeat implements AutoCloseable {
   private void speak() {
     attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::hint);
     AgentRegistered agent = registration.get();
-    // Only the time, the view and the space may change at rest. On ZFS, the total space changes,
-    // too.
+    // A changed registration wakes a resting agent, unless only the time, the view or the space has
+// changed. On ZFS, the total space changes, too.
     var steady =
         Optional.of(
             agent
@@ -63,7 +63,7 @@ public final class Heartbeat implements AutoCloseable {
       reporter.pace().wake();
       last = steady;
     }
-    // The store may have taken long to answer.
+    // The heartbeat may have been closed while the registration was being built.
     if (reporter.pace().tick() && !closed) {
       reporter.register(agent.withResting(reporter.pace().isResting()));
     }

@@ -31,14 +31,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes an agent's reports and registrations to Kafka. Connects with the first one. */
+/** Writes an agent's reports and registrations to Kafka. Connects lazily. */
 public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
   // Longer than the producer's delivery timeout, so that the producer decides.
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Further ones are dropped. The next read or scrub finds that damage again. */
+  /** The most damage reports that are queued; further ones are dropped. The next read or scrub finds that damage again. */
   private static final int MAX_DAMAGE_REPORTS = 1000;
 
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
@@ -55,24 +55,25 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     this(kafka, region, Pace.REST_AFTER);
   }
 
-  /** The same for an agent that rests after another time. */
+  /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
   public KafkaReporter(KafkaSettings kafka, RegionId region, Duration restAfter) {
     this.pace = new Pace(restAfter);
     this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
     Map<String, Object> properties = kafka.producer();
 
-    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none"); // The brokers refuse others.
+    // The brokers refuse compressed records from agents.
+properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
-    // Each open connection and each renewal costs an idle site traffic. An error also renews.
+    // Open connections and metadata refreshes cost an idle site traffic. Errors still refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
     this.producer = SteadyClient.lazyProducer(properties);
   }
 
-  /** Reports about work and lost reports wake the agent. */
+  /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */
   public Pace pace() {
     return pace;
   }
@@ -88,7 +89,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       pace.wake();
       sendAndForget(record(message));
     } else if (!damage.contains(message)) {
-      // It may come from a host's read, which must not wait for Kafka.
+      // Only queue the damage report: it may come from a host's read, which must not block.
       boolean unused = damage.offer(message);
     }
   }
@@ -149,8 +150,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   }
 
   /**
-   * Replaces the agent's last diagnosis, and returns whether Kafka has it. A resting agent rests
-   * on.
+   * Replaces the agent's last diagnosis, and returns whether Kafka has it. Does not wake a resting agent.
    */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
     var record =
@@ -163,7 +163,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
-  /** Sends the agent's certificate to the coordinators. Its own record key survives compaction. */
+  /** Sends the agent's certificate to the coordinators. A separate record key keeps compaction from dropping it. */
   void show(AgentMessage.CertificateHeld held) {
     replace("certificate/" + held.agentId(), held);
   }
@@ -174,6 +174,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
+/** Removes the agent's registration with a tombstone.
+ * @throws ReportFailedException if Kafka did not acknowledge the tombstone
+ */
   public void unregister(AgentId agentId) throws ReportFailedException {
     await(new ProducerRecord<String, byte @Nullable []>(agentsTopic, agentId.value(), null));
   }
@@ -195,7 +198,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     }
   }
 
-  /** Logs only the first loss in a row, because an outage can last for days. */
+  /** Handles the result of a send. Logs only the first failure in a row, because an outage can last for days. */
   private void sent(String topic, @Nullable Exception problem) {
     if (problem == null) {
       failingTopics.remove(topic);

@@ -35,7 +35,7 @@ public final class Pace {
     return quietTicks >= busyTicks;
   }
 
-  /** Returns whether a registration is due. The first tick of a rest has one, to announce it. */
+  /** Returns whether a registration is due. One is due when the agent starts to rest, to announce that. */
   synchronized boolean tick() {
     long rested = ++quietTicks - busyTicks;
     if (rested > 0 && rested % AgentMessage.RESTING_REPEAT.dividedBy(TICK) == 0) {

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
 
-  /** Kafka's shortest lock by default. An agent needs it only until a task's attempt starts. */
+  /** The duration of a record's acquisition lock: the minimum that Kafka allows by default. An agent needs it only until a task's attempt starts. */
   private static final Duration LOCK = Duration.ofSeconds(15);
 
   private static final Map<String, String> NECESSARY =
@@ -45,7 +45,7 @@ public record ShareGroup(RegionId region) {
           Long.toString(LOCK.toMillis()));
 
   /**
-   * The broker then gives a member its partitions in the answer to its first heartbeat. By default,
+   * With these settings, the broker gives a member its partitions in the answer to its first heartbeat. By default,
    * the member waits for the second or third one, 5 s each. Older brokers lack these settings and
    * this delay.
    */

@@ -32,8 +32,7 @@ import org.slf4j.LoggerFactory;
  * Runs the tasks of the region's share group, as many at once as there are slots, until it is
  * stopped.
  *
- * <p>There is one place more than there are slots. Its task waits for a copy slot and is ready to
- * copy when another task syncs, reports and ends. There is only one, because a task that waits here
+ * <p>One task more than there are slots is prefetched. It waits for a copy slot, and is ready to copy when another task syncs, reports and ends. Only one is prefetched, because a task that waits here
  * cannot be done by another agent.
  */
 public final class TaskConsumer implements AutoCloseable {
@@ -41,10 +40,10 @@ public final class TaskConsumer implements AutoCloseable {
   private static final Duration HAND_BACK_TIMEOUT = Duration.ofSeconds(30);
   private static final int AHEAD = 1;
 
-  /** Each attempt that hangs keeps a thread and a few MiB. Further ones keep their slots, too. */
+  /** The most hung attempts that give up their slots. It is limited, because each of them keeps a thread and a few MiB. */
   private static final int MOST_STUCK = 16;
 
-  /** A task that hung here is left to others this often. Kafka delivers a record five times. */
+  /** How often a task that hangs in this agent is released to other agents. Kafka delivers a record five times. */
   private static final int RELEASES = 3;
 
   private final Work work;
@@ -63,9 +62,10 @@ public final class TaskConsumer implements AutoCloseable {
   @FunctionalInterface
   public interface Work {
     /**
-     * Returns when the result, good or bad, is durably reported.
+     * Runs the task, and returns when its success or failure is durably reported.
      *
      * @param freeSlot lets another task start, because this one hangs
+ * @throws ReportFailedException if Kafka did not acknowledge the result
      */
     void run(TaskMessage task, TraceParent trace, Runnable freeSlot) throws ReportFailedException;
   }
@@ -106,7 +106,7 @@ public final class TaskConsumer implements AutoCloseable {
     fetcher.start();
   }
 
-  /** Takes the name of a topic that was deleted and created again. Returns at once. */
+  /** Notifies the consumer that a topic was deleted and created again. Returns at once. */
   public void recreated(String topic) {
     fetching.recreated(topic);
   }
@@ -157,7 +157,7 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /** The worker threads. Only the fetcher takes places, so a place that it has seen stays free. */
+  /** The worker threads. Only the fetcher takes slots, so a free slot that it has seen stays free. */
   private final class Places implements TaskFetcher.Workers {
     @Override
     public boolean awaitPlace(Duration timeout) throws InterruptedException {
@@ -183,7 +183,7 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /** The place of one task. It becomes free early if the task hangs. */
+  /** The slot of one task. It becomes free early if the task hangs. */
   private final class Place implements StopSignal {
     private boolean hasEnded;
     private volatile boolean isFree;

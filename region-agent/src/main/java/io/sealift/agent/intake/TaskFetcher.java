@@ -26,7 +26,7 @@ public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
   // How long an acknowledgement waits for the next poll, which would carry it.
   private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
-  // How often a busy agent checks its connections. A free place ends the wait.
+  // How often a busy agent checks its connections. A free slot ends the wait.
   private static final Duration BUSY = Duration.ofSeconds(1);
   // How long a broker waits for tasks; a new task is sent at once. These requests are most of the
   // work of an agent without tasks. But an agent can stop only when its last request is answered.
@@ -45,7 +45,7 @@ public final class TaskFetcher implements Runnable {
   private final Pace pace;
   private volatile boolean isTopicNew;
 
-  /** Run the tasks. */
+  /** The worker pool that runs the fetched tasks. */
   public interface Workers {
     /** Waits until a task would start at once. Returns false if that takes too long. */
     boolean awaitPlace(Duration timeout) throws InterruptedException;
@@ -88,7 +88,7 @@ public final class TaskFetcher implements Runnable {
   }
 
   /**
-   * Takes the name of a topic that was deleted and created again. Kafka's client may ask for the
+   * Notifies the fetcher that a topic was deleted and created again. Kafka's client may ask for the
    * old task topic forever, so it is replaced. Any thread may call this.
    */
   void recreated(String topic) {
@@ -106,15 +106,15 @@ public final class TaskFetcher implements Runnable {
     // first batch, even a larger one.
     properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
     properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
-    // The thread does not poll while all places are taken.
+    // The thread does not poll while all slots are taken.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     // Otherwise Kafka warns that a connection may be closed between two polls.
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     return properties;
   }
 
-  // The agent has only this thread to take tasks. For a batch with a damaged version number, the
-  // client throws a NullPointerException.
+  // Catches everything, because only this thread takes tasks. For a batch with a damaged version
+// number, the client throws a NullPointerException.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void consume() throws InterruptedException {
     if (health.isUnreachable()) {
@@ -135,7 +135,7 @@ public final class TaskFetcher implements Runnable {
           }
           mustCommit = true;
         } else if (mustCommit) {
-          // The next poll may come after the end of the lock.
+          // Acknowledge now, because the record's lock may expire before the next poll.
           consumer.commitAsync();
           mustCommit = false;
         }
@@ -165,7 +165,7 @@ public final class TaskFetcher implements Runnable {
         stopped.getCount() > 0 ? workers.start(record) : AcknowledgeType.RELEASE;
     consumer.acknowledge(record, outcome);
     if (outcome == AcknowledgeType.RELEASE) {
-      // The next poll would get the same record again.
+      // Release the record and pause, or this agent's next poll would get it again.
       consumer.commitAsync();
       pause(PAUSE_AFTER_ERROR_MILLIS);
     }

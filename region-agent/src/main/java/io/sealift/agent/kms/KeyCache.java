@@ -25,7 +25,7 @@ public final class KeyCache<N> implements AutoCloseable {
   private static final Duration KEPT = Duration.ofMinutes(5);
   private static final int MAX_KEYS = 10_000;
 
-  /** A source that hangs must not stop all users of the key. */
+  /** How long to wait for another thread that loads the same key, because that load may hang. */
   private static final int LONGEST_WAIT_SECONDS = 5;
 
   /** Returns a new copy of a data key. */
@@ -37,7 +37,7 @@ public final class KeyCache<N> implements AutoCloseable {
   // Holds futures, so that no lock is held while a source works. Tests check the wiping here.
   final AsyncCache<N, DataKey> keys;
 
-  /** A key expires five minutes after the source returned it. */
+  /** Creates a cache in which a key expires five minutes after it was loaded. */
   public KeyCache(InstantSource clock) {
     this(clock, Expiry.writing((name, key) -> KEPT));
   }
@@ -54,7 +54,7 @@ public final class KeyCache<N> implements AutoCloseable {
             .buildAsync();
   }
 
-  /** A key expires five minutes after its last use. */
+  /** Creates a cache in which a key expires five minutes after its last use. */
   static <N> KeyCache<N> whileUsed(InstantSource clock) {
     return new KeyCache<>(clock, Expiry.accessing((name, key) -> KEPT));
   }

@@ -43,12 +43,12 @@ public record KeyWork(
         Optional.empty());
   }
 
-  /** Work that does not belong to a task, but may belong to a job. */
+  /** The audit context of work that does not belong to a task, but may belong to a job. */
   public static KeyWork of(String purpose, Optional<CopyJobId> job) {
     return new KeyWork(purpose, Optional.empty(), job, Optional.empty(), Optional.empty());
   }
 
-  /** The work of a user's transfer. An upload belongs to a task. */
+  /** The audit context of a user's transfer. An upload belongs to a task. */
   public static KeyWork of(TransferTicket.OfUser ticket) {
     Optional<AccountId> account = Optional.of(ticket.account());
     return ticket instanceof TransferTicket.Upload upload

@@ -33,10 +33,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats, measures and records the calls of another key service. As safe for threads as that key
+ * A decorator that retries, measures and audits the calls of another key service. As safe for threads as that key
  * service.
  *
- * <p>A call is repeated if the key service does not answer, but not if it refuses, or in an outage
+ * <p>A call is retried if the key service does not answer, but not if it refuses, or in an outage
  * of another service. Each use and each change of a key has one audit record, written before the
  * caller gets the result. Listing keys is not recorded.
  */
@@ -82,7 +82,7 @@ public final class MonitoredKms implements Kms {
   public MonitoredKms(
       Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Pause pause) {
     this(kms, region, trail, KeyWork.of("unknown", Optional.empty()), meters, pause);
-    // Without a zero before it, monitoring would miss the first increase.
+    // Register each timer at zero, or monitoring would miss its first increase.
     for (String operation : List.of("generate", "unwrap", "change", "list")) {
       OUTCOMES.forEach(
           outcome ->
@@ -207,7 +207,7 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Waits between half and all of the delay, so that agents do not return all at once. Returns
+   * Waits between half and all of the delay. This jitter ensures that agents do not retry all at once. Returns
    * false if the wait was interrupted. The call then fails with its last error.
    */
   private boolean waited(long delayMillis) {

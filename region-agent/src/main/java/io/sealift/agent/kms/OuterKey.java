@@ -10,7 +10,8 @@ import java.util.Optional;
  * deletes it. Safe for use by many threads.
  */
 public interface OuterKey {
-  /** Returns one line of ASCII. */
+  /** Encrypts the bytes, bound to the context, and returns the ciphertext as one line of ASCII.
+ * @throws KmsException with {@code KEY_NOT_FOUND} if the key does not exist, or else {@code KEY_SERVICE_UNAVAILABLE} */
   String seal(byte[] plain, byte[] context) throws KmsException;
 
   /**
@@ -26,7 +27,7 @@ public interface OuterKey {
 
   /**
    * Returns why the key does not open this text, in one line. May be called often: the answer can
-   * be a minute old. From now on, each call is an outage while this text does not open.
+   * be a minute old. The text becomes a canary: while it does not open, the key reports an outage.
    */
   Optional<String> problem(String sealed, byte[] context);
 

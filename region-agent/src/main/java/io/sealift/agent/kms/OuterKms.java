@@ -29,7 +29,7 @@ public final class OuterKms implements Kms {
 
   private record Name(String blob, EncryptionContext context) {}
 
-  /** Its lock makes all threads that need one blob share one call. */
+  /** A cached result of the external master key. Its lock makes concurrent threads share one call. */
   private final class InnerBlob {
     private String blob = "";
     private Instant until = Instant.MIN;
@@ -40,8 +40,8 @@ public final class OuterKms implements Kms {
     }
 
     synchronized String get(Name name) throws KmsException {
-      // In an outage, all keys stop together. Otherwise a copy would continue without its older
-      // version.
+      // Bypass the cache in an outage, so that all keys fail together. Otherwise a copy would
+// continue without its delta base.
       if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
         keep(opened(name.blob(), name.context().canonicalBytes()));
       }
@@ -59,7 +59,7 @@ public final class OuterKms implements Kms {
           .executor(Runnable::run)
           .build(name -> new InnerBlob());
 
-  /** The clock must not jump. */
+  /** Decorates {@code inner}. The clock must be monotonic. */
   public OuterKms(Kms inner, OuterKey outer, InstantSource clock) {
     this.inner = inner;
     this.outer = outer;
@@ -103,7 +103,7 @@ public final class OuterKms implements Kms {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Leaves older and malformed blobs to the inner service. */
+  /** Removes the outer encryption. A blob that has none, or is malformed, is returned unchanged. */
   private String opened(String blob, byte[] context) throws KmsException {
     byte[] text;
     try {

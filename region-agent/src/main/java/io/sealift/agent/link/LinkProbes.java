@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Probes the regions that this one fetches from: a new agent at once, and a link that copies use
- * every 30 seconds. Other links are probed rarely, because both sides pay. Only the first agent of
+ * every 30 seconds. Other links are probed rarely, because a probe costs both sides traffic. Only the first agent of
  * a region does this, and tries at most three agents of each other region. So more agents cause no
- * more probes. Has threads, because a closed port takes seconds.
+ * more probes. Probes run in a thread pool, because an unreachable port takes seconds.
  */
 public final class LinkProbes implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(2);
@@ -65,7 +65,7 @@ public final class LinkProbes implements AutoCloseable {
   private List<Object> reported = List.of();
 
   /**
-   * Starts nothing yet.
+   * Creates the prober, which is idle until {@link #start}.
    *
    * @param rates how fast this agent last received from a region
    */
@@ -93,7 +93,7 @@ public final class LinkProbes implements AutoCloseable {
         });
   }
 
-  /** A cheap probe must not withdraw what a thorough one has found. */
+  /** Whether the last probe found a fault at the block port. The next probe must then be thorough, because a cheap one could miss that fault. */
   private boolean hasBadBlockPort(AgentRegistered agent) {
     return Optional.ofNullable(results.get(agent.region()))
         .map(Result::probe)
@@ -127,8 +127,8 @@ public final class LinkProbes implements AutoCloseable {
             .toList();
     List<Object> before = reported;
     reported = List.of(links, sources.clock().millis() / LinkProbe.INTERVAL.toMillis());
-    return Optional.of(new AgentMessage.LinksProbed(own.agentId(), own.region(), links))
-        .filter(report -> !reported.equals(before));
+    var report = new AgentMessage.LinksProbed(own.agentId(), own.region(), links);
+return reported.equals(before) ? Optional.empty() : Optional.of(report);
   }
 
   private boolean isDue(@Nullable Result last, List<AgentRegistered> agents, boolean isResting) {

@@ -25,7 +25,7 @@ public final class PortProbe {
   private PortProbe() {}
 
   /**
-   * Waits up to five seconds for each answer.
+   * Probes the agent's control port and block port, with a timeout of five seconds for each response.
    *
    * @param isThorough also sends large packets, which doubles the traffic
    */
@@ -50,13 +50,13 @@ public final class PortProbe {
   }
 
   private static PathFault controlFault(AgentRegistered agent, IOException e, boolean isThorough) {
-    // Only its message tells a stalled handshake from a connection that nobody has accepted.
+    // Only the exception's message shows whether the connection was accepted before it failed.
     boolean wasAccepted =
         e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
     if (!wasAccepted) {
       return PathCheck.unconnected(e);
     }
-    // All branches may have the same private address, so an idle site must not pay for details.
+    // Sites often reuse private addresses, so this error is common. When idle, skip the diagnosis.
     if (!isThorough && e instanceof SSLException) {
       return PathFault.otherMachine("it lacks the agent's certificate");
     }

@@ -33,7 +33,7 @@ final class IndexMemory {
   }
 
   /**
-   * Waits for the memory to index this much data. The result frees it, and may run more than once.
+   * Waits for the memory to index this much data. Returns an idempotent action that frees the memory.
    */
   Runnable take(long dataBytes, StopSignal stop) throws FailureException {
     int kib =

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The patch of a segment that a hub receives, and keeps for its sites under its own key. So the hub
- * need not compute the difference again. It keeps only a patch of which each unit was right.
+ * need not compute the difference again. It keeps the patch only if each window has matched its hashes.
  * Otherwise, it makes its own when a site asks. Safe for use by many threads.
  */
 public final class PassedOnPatch implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class PassedOnPatch implements AutoCloseable {
     }
   }
 
-  /** Adds a unit whose blocks have matched their hashes. */
+  /** Adds a patch window after its blocks have matched their hashes. */
   public synchronized void add(PatchHead.Place place, Unit unit) {
     try {
       if (draft.isPresent() && draft.get().head().has(place)) {
@@ -57,7 +57,7 @@ public final class PassedOnPatch implements AutoCloseable {
     }
   }
 
-  /** Makes the patch available to sites, if it has all its units. */
+  /** Makes the patch available to sites, if it has all its windows. */
   public synchronized void complete() {
     try {
       if (draft.isPresent()) {

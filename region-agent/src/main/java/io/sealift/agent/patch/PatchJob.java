@@ -39,8 +39,7 @@ final class PatchJob {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchJob.class);
 
   /**
-   * A patch that exceeds the limit of spare files is made as sites ask for it. Its index waits this
-   * long.
+   * How long an idle job keeps its index. A patch that does not fit into the transfer cache is made on demand, as sites request its segments.
    */
   private static final Duration IDLE = Duration.ofMinutes(10);
 
@@ -55,8 +54,7 @@ final class PatchJob {
   private volatile boolean isGivenUp;
 
   /**
-   * The signal of one thread. Java cannot end a thread that waits for a dead disk, but it can be
-   * noticed.
+   * The stop signal of one worker thread. It also records the thread's activity, so that {@link #watch} detects a hang.
    */
   private final class Worker implements StopSignal {
     private final AtomicInteger silentSeconds = new AtomicInteger();
@@ -108,7 +106,7 @@ final class PatchJob {
     }
   }
 
-  // A defect must reach the sites that wait. Otherwise they would wait for ever.
+  // Catches everything: a bug must fail the sites' requests, or they would wait forever.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void work(Work work) {
     Worker worker = new Worker();
@@ -211,7 +209,7 @@ final class PatchJob {
     }
   }
 
-  /** Returns the failure if only this segment is damaged. */
+  /** Makes one segment's patch file, unless it exists. Returns the failure if only this segment is damaged. */
   private Optional<FailureException> make(int segment, OlderPages pages, StopSignal stop)
       throws FailureException {
     try {
@@ -228,7 +226,7 @@ final class PatchJob {
     }
   }
 
-  /** Returns when all threads have ended, because they use the table. */
+  /** Runs the work in parallel. Waits for all threads even after a failure, because they use the page table. */
   private void onAllProcessors(Work work, StopSignal stop) throws FailureException {
     CountDownLatch ended = new CountDownLatch(tools.pool().count());
     for (int number = 1; number <= tools.pool().count(); number++) {

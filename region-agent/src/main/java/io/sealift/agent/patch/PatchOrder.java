@@ -34,7 +34,7 @@ import java.util.Optional;
  * @param older the older version's name in the patch's files
  * @param secret of the older version, for the patch's keys
  * @param held this region's copy of the older version
- * @param surveyed without such a copy, a site's complete survey, with a table. Its owner closes it
+ * @param surveyed without such a copy, a site's complete fingerprint exchange, with its page table. Its owner closes it
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record PatchOrder(

@@ -24,7 +24,7 @@ final class PatchQueue {
   private final NavigableSet<Integer> unmade = new TreeSet<>();
   private final Set<Integer> running = new HashSet<>();
 
-  /** In the order of their first requests. */
+  /** The segments that sites wait for, in the order of their first requests. */
   private final Map<Integer, CompletableFuture<Void>> wanted = new LinkedHashMap<>();
 
   private Optional<FailureException> failure = Optional.empty();
@@ -55,7 +55,7 @@ final class PatchQueue {
     return next;
   }
 
-  /** Tells the sites that wait for this segment. */
+  /** Marks the segment as done, and completes or fails the future that sites wait on. */
   void finish(int segment, Optional<FailureException> problem) {
     @Nullable CompletableFuture<Void> waiting;
     synchronized (this) {
@@ -102,7 +102,7 @@ final class PatchQueue {
     waiting.forEach(site -> site.completeExceptionally(cause));
   }
 
-  /** Fails after {@link #fail}. */
+  /** Throws the first failure that was passed to {@link #fail}, if any. */
   synchronized void requireNoFailure() throws FailureException {
     if (failure.isPresent()) {
       throw failure.get();

@@ -25,14 +25,14 @@ public final class PatchWriter implements AutoCloseable {
   private final FileChannel file;
   private final PatchKey key;
 
-  /** A unit's first block is its nonce, so none is sealed twice. */
+  /** The blocks that were written. A patch window must not be sealed twice, because its first block number is its nonce. */
   private final BitSet written = new BitSet();
 
   /**
-   * Starts the file. Other spare files may be deleted for it.
+   * Starts the file. Other files may be evicted from the transfer cache for it.
    *
    * @param maxBytes the most that it will hold
-   * @throws IOException also if it does not fit into the limit of spare files
+   * @throws IOException also if it does not fit into the transfer cache
    */
   public PatchWriter(SpareFiles spare, Path path, PatchKey.Source keys, int segment, long maxBytes)
       throws IOException {
@@ -45,7 +45,7 @@ public final class PatchWriter implements AutoCloseable {
     this.key = keys.draw(segment);
   }
 
-  /** Writes a unit at its place, unless it is there. */
+  /** Seals a patch window and writes it at its location, unless it was written before. */
   public synchronized void write(PatchHead.Place place, Unit unit) throws IOException {
     if (!written.intersects(unit.blocks().toBitSet())) {
       written.or(unit.blocks().toBitSet());
@@ -53,7 +53,7 @@ public final class PatchWriter implements AutoCloseable {
     }
   }
 
-  /** Makes the file visible, if it has all units of this head. Allowed once. */
+  /** Makes the file visible, if it has all windows of this head. Allowed once. */
   public synchronized void complete(PatchHead head) throws IOException {
     if (head.units().stream().allMatch(unit -> written.intersects(unit.blocks().toBitSet()))) {
       write(key.seal(head), 0);

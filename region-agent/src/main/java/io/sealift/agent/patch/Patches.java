@@ -59,7 +59,7 @@ public final class Patches implements AutoCloseable {
   /**
    * Returns the file of a segment's patch, as soon as it exists. It may be deleted at any time.
    *
-   * @throws PatchPendingException if the site must answer a survey first
+   * @throws PatchPendingException if the site must complete a fingerprint exchange first
    * @throws FailureException also if a version is deleted, or its key is disabled
    */
   public CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
@@ -72,13 +72,13 @@ public final class Patches implements AutoCloseable {
     boolean isShared = kind == PatchKind.SHARED;
     List<Blocks> changed =
         isShared ? newer.changedSince(audited.hashes(held(ticket))) : newer.dataBlocks();
-    // A job makes all other segments. So no request can make the source index a version again and
-    // again.
+    // Refuse the segments that a job does not make. Otherwise each request for one would make the
+// source index the version again.
     if (changed.stream().noneMatch(blocks -> blocks.segment() == segment)) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the segment holds no changed data");
     }
     Path file = tools.spare().patch(pair.newer(), segment, pair.older());
-    // The time decides which spare files go first. Setting it fails on a read-only disk.
+    // Touch the file for the cache's LRU eviction. This fails on a read-only disk.
     if (file.toFile().setLastModified(System.currentTimeMillis()) || Files.exists(file)) {
       return CompletableFuture.completedFuture(file);
     }
@@ -117,8 +117,10 @@ public final class Patches implements AutoCloseable {
   }
 
   /**
-   * Takes a site's reply in a survey. Returns the next question, or empty if the survey is
-   * complete.
+   * Processes a site's reply in a fingerprint exchange. Returns the next question, or empty if the exchange is complete.
+ * @throws PatchPendingException if another reply of the region is being processed
+ * @throws FailureException with {@code UNSUPPORTED} if the ticket names no older version, or the disk is too full
+ * @throws MessageFormatException if the reply is malformed
    */
   public Optional<byte[]> survey(TransferTicket.Pull ticket, SurveyReply reply)
       throws FailureException, MessageFormatException {
@@ -135,7 +137,7 @@ public final class Patches implements AutoCloseable {
     if (kind == PatchKind.SHARED) {
       return new Pair(ticket.snapshotId(), held(ticket).value());
     }
-    // The site refuses a patch that uses more than the ticket allows, so the two must not be mixed.
+    // Cache each kind of reuse separately: a site refuses a patch that reuses more than allowed.
     String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
     return new Pair(
         ticket.snapshotId(),

@@ -29,26 +29,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Survey}s of older versions that only the sites have. A site may lie about its version,
- * so its survey serves only its own patch. Safe for use by many threads.
+ * so its fingerprints serve only its own patch. Safe for use by many threads.
  */
 final class Surveys implements AutoCloseable {
-  /** More than the usual number of sites. Only a ticket starts one. */
+  /** The most exchanges that are kept: more than the usual number of sites. Starting one needs a ticket. */
   private static final int MAX = 64;
 
-  /** A survey waits this long for a site whose line is down. */
+  /** How long an unused exchange is kept, for example while the site's link is down. */
   private static final Duration KEPT = Duration.ofHours(1);
 
-  /** A survey's table has at most the prints of 16 times the newer version. */
+  /** An exchange's table holds fingerprints for at most this many times the newer version's data. */
   private static final int TABLE_FACTOR = 16;
 
-  /** Only the request that its region has under way uses a survey, until it is complete. */
+  /** One fingerprint exchange. Until it is complete, only its region's current request uses it. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Entry(Survey survey, byte[] secret, AtomicBoolean isComplete) {}
 
   private final SpareFiles spare;
 
   /**
-   * The regions with a reply under way. Further ones do not wait, because they would hold the
+   * The regions with a reply under way. Further replies are refused, because waiting would hold the
    * ports' threads.
    */
   private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
@@ -66,7 +66,7 @@ final class Surveys implements AutoCloseable {
     this.spare = spare;
   }
 
-  /** Takes a site's reply. Returns the next question, or empty if the survey is complete. */
+  /** Takes a site's reply. Returns the next question, or empty if the exchange is complete. */
   Optional<byte[]> accept(
       RegionId site,
       Patches.Pair pair,
@@ -124,7 +124,7 @@ final class Surveys implements AutoCloseable {
     }
   }
 
-  /** Returns the order for a patch from a complete survey. */
+  /** Returns the inputs of a patch from a complete fingerprint exchange. */
   PatchOrder order(Patches.Pair pair, CommittedSnapshots snapshots) throws FailureException {
     @Nullable Entry entry = entries.getIfPresent(pair);
     if (entry == null || !entry.isComplete().get()) {
@@ -143,7 +143,7 @@ final class Surveys implements AutoCloseable {
         Optional.of(entry.survey()));
   }
 
-  /** Keeps a survey for as long as its patch is being made. */
+  /** Keeps an exchange from expiring while its patch is being made. */
   void touch(Patches.Pair pair) {
     var unused = entries.getIfPresent(pair);
   }
@@ -152,7 +152,7 @@ final class Surveys implements AutoCloseable {
     entries.invalidate(pair);
   }
 
-  /** Deletes the tables of expired surveys. */
+  /** Deletes the tables of expired exchanges. */
   void dropExpired() {
     entries.cleanUp();
   }

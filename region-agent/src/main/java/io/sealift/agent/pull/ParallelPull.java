@@ -9,23 +9,22 @@ import io.sealift.runtime.schedule.Interrupts;
 import java.util.BitSet;
 
 /**
- * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a
- * long link, further threads get parts of the segment at the same time, because each lost packet
+ * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a high-latency link, further threads get parts of the segment at the same time, because each lost packet
  * slows a connection down.
  */
 final class ParallelPull {
-  /** Small enough to keep all connections of a long link busy until the end of a segment. */
+  /** The size of a part on a high-latency link: small enough to keep all connections busy until the end of a segment. */
   private static final int LONG_LINK_BYTES = 1 << 20;
 
-  /** One way to get blocks: whole, or as the units of a patch. Safe for use by many threads. */
+  /** A strategy for fetching blocks: whole, or as the windows of a patch. Safe for use by many threads. */
   interface Parts {
-    /** The blocks that this way must still try. */
+    /** The blocks that this strategy must still try. */
     Blocks open();
 
-    /** Returns the first of these blocks: about this many bytes on the link, but not nothing. */
+    /** Returns a prefix of the blocks that costs about {@code maxBytes} of traffic, with at least one block. */
     Blocks first(Blocks blocks, long maxBytes);
 
-    /** Returns the work of one connection. */
+    /** Returns a fetcher that uses this connection. */
     Getter over(SegmentPull pull);
   }
 
@@ -41,7 +40,7 @@ final class ParallelPull {
   private final LinkConnections link;
   private final PullThreads threads;
 
-  /** The open blocks that a thread is pulling. */
+  /** The missing blocks that a thread is pulling. */
   private final BitSet taken = new BitSet();
 
   private ParallelPull(AttemptContext context, SegmentPull pull, Parts parts) {
@@ -52,7 +51,7 @@ final class ParallelPull {
     this.threads = new PullThreads(link, context);
   }
 
-  /** Returns when no block is open. */
+  /** Fetches parts until the strategy has no block left to try. */
   static void run(AttemptContext context, SegmentPull pull, Parts parts) throws FailureException {
     if (!parts.open().isEmpty()) {
       new ParallelPull(context, pull, parts).run();
@@ -70,7 +69,7 @@ final class ParallelPull {
 
   /**
    * Takes the next blocks for the attempt's own thread. While other threads pull the last ones,
-   * waits, because a failed thread gives its blocks back. Empty if no block is open.
+   * waits, because a failed thread gives its blocks back. Empty if no block is left.
    */
   private synchronized Blocks awaitPart() throws FailureException {
     try {
@@ -106,7 +105,7 @@ final class ParallelPull {
     return link.isLong() ? furtherPartBytes() : pull.rate().region().requestBytes();
   }
 
-  /** A limited copy gets small parts, so that it keeps its rate and follows a new one soon. */
+  /** The largest part for an additional thread. A rate-limited copy gets small parts, so that it keeps its rate and adapts quickly to a new limit. */
   private long furtherPartBytes() {
     return Math.min(
         Math.min(LONG_LINK_BYTES, pull.rate().region().requestBytes()),

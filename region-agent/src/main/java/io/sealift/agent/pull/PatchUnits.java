@@ -16,20 +16,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One try to get the units of a patch file, and to apply them. Safe for use by many threads. */
+/** One try to fetch the windows of a patch file, and to apply them. Safe for use by many threads. */
 final class PatchUnits implements ParallelPull.Parts {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchUnits.class);
 
   /**
-   * After this many units in a row, the older version is gone or another one. Further units would
+   * After this many mismatching windows in a row, the delta base must be missing or different. Further windows would
    * only cost traffic.
    */
   private static final int MAX_MISMATCHES = 4;
 
-  /** A broken connection continues with its last piece. */
+  /** The size of one read. After a broken connection, only the last read is repeated. */
   private static final int PIECE_BYTES = 128 << 10;
 
-  /** Applies a unit that has opened. Returns whether all its blocks have matched. */
+  /** Applies a decrypted patch window. Returns whether all its blocks have matched. */
   @FunctionalInterface
   interface Target {
     boolean apply(PatchHead.Place place, Unit unit) throws FailureException;
@@ -40,7 +40,7 @@ final class PatchUnits implements ParallelPull.Parts {
   private final Target target;
   private final boolean isLastTry;
 
-  /** The blocks of the units that need not be fetched any more. */
+  /** The blocks of the patch windows that need not be fetched any more. */
   private final BitSet tried;
 
   private final AtomicInteger mismatches = new AtomicInteger();
@@ -50,8 +50,8 @@ final class PatchUnits implements ParallelPull.Parts {
   /**
    * Prepares a try.
    *
-   * @param tried of all tries. It is guarded by this object
-   * @param isLastTry whether to go on after a unit that does not open. Otherwise the try ends,
+   * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this object
+   * @param isLastTry whether to go on after a window that does not open. Otherwise the try ends,
    *     because the source may have made the file again under another key
    */
   PatchUnits(
@@ -67,7 +67,7 @@ final class PatchUnits implements ParallelPull.Parts {
     this.isLastTry = isLastTry;
   }
 
-  /** Whether this try has ended early. */
+  /** Whether this try has ended early, because the source may have replaced the patch file. */
   boolean isReplaced() {
     return isReplaced;
   }
@@ -141,7 +141,7 @@ final class PatchUnits implements ParallelPull.Parts {
         int length = Math.min(PIECE_BYTES, sealed.length - at);
         long offset = place.range().first() + at;
         if (pull.rate().region().isLimited()) {
-          // A whole unit would fill the socket's buffer at full speed.
+          // Request one piece only: a whole window would fill the socket's buffer at full speed.
           pull.need(file.path(), List.of(new ByteRange(offset, offset + length)));
           pull.rate().request(length);
         } else if (!pull.needs(offset)) {

@@ -34,7 +34,7 @@ final class PullRate {
     return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
   }
 
-  /** Waits before a request for about this length. */
+  /** Waits until the rate limits allow a request for about this many bytes. */
   void request(long bytes) throws FailureException {
     paid =
         region.isLimited()
@@ -44,7 +44,7 @@ final class PullRate {
     book(region.acquire(paid, stop));
   }
 
-  /** Waits before these bytes of an answer are read. */
+  /** Waits until the rate limits allow reading this many bytes of a response. */
   void read(long bytes) throws FailureException {
     book(context.rateLimiter().acquire(bytes, stop));
     if (bytes > paid) {

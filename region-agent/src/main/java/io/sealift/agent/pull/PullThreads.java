@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Threads that pull parts of one segment beside the attempt's own thread. Each has its own
- * connection, because one is not enough for a long link. They only save time: the attempt pulls
+ * connection, because one is not enough for a high-latency link. They only save time: the attempt pulls
  * what a failed thread leaves. Safe for use by many threads.
  */
 final class PullThreads implements AutoCloseable {

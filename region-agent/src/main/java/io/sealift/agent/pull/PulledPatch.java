@@ -45,10 +45,10 @@ import org.slf4j.LoggerFactory;
 public final class PulledPatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PulledPatch.class);
 
-  /** For a head, for the units, and for a survey that the source has lost. */
+  /** The most tries to fetch the head, to fetch the windows, or to complete a fingerprint exchange. */
   private static final int MAX_TRIES = 3;
 
-  /** A file with a head that has opened. */
+  /** A patch file at the source, with its key and its decrypted head. */
   record File(String path, PatchKey key, PatchHead head) {}
 
   /**
@@ -64,12 +64,12 @@ public final class PulledPatch implements AutoCloseable {
   private final PulledSegment segment;
   private final Optional<Base> older;
 
-  /** The kinds that the source may have. The best one is first. */
+  /** The kinds of patch that the source may have. The best one is first. */
   private final Deque<PatchKind> kinds = new ArrayDeque<>();
 
   private Optional<File> file = Optional.empty();
 
-  /** Fetches nothing yet. Without an older version, there is no patch. */
+  /** Creates a patch that is fetched lazily. Without an older version, there is no patch. */
   public PulledPatch(
       SourceClient control,
       AttemptContext context,
@@ -81,10 +81,12 @@ public final class PulledPatch implements AutoCloseable {
     this.pull = pull;
     this.segment = segment;
     this.older = older;
-    older
-        .filter(base -> base.reuse() == Reuse.ANY_BYTES)
-        .ifPresent(base -> kinds.add(PatchKind.SHARED));
-    older.ifPresent(base -> kinds.add(PatchKind.SURVEYED));
+    if (older.isPresent()) {
+if (older.get().reuse() == Reuse.ANY_BYTES) {
+kinds.add(PatchKind.SHARED);
+}
+kinds.add(PatchKind.SURVEYED);
+}
   }
 
   private Base base() {
@@ -93,14 +95,16 @@ public final class PulledPatch implements AutoCloseable {
 
   /**
    * Waits until the source has made the patch. Returns the segment's hashes, which match the
-   * digest.
-   */
+   * digest. Empty if there is no usable patch.
+ * @throws FailureException with a retryable code in an outage of the source, or if the attempt must stop
+ */
   public Optional<BlockHashes> hashes() throws FailureException {
     return open().map(opened -> opened.head().hashes());
   }
 
   /**
-   * Gives the receiver the units for its missing blocks. {@code hub} gets those that were right.
+   * Fetches and applies the patch windows for the receiver's missing blocks. {@code hub} gets the windows that matched their hashes.
+ * @throws FailureException in an outage of the source, if the receiver cannot write, or if the attempt must stop
    */
   public void apply(SegmentReceiver receiver, UnitPool pool, PassedOnPatch hub)
       throws FailureException {
@@ -147,7 +151,7 @@ public final class PulledPatch implements AutoCloseable {
     return file;
   }
 
-  /** If the source itself is the cause, the request for whole blocks says so. */
+  /** Whether to continue without this patch. If the source snapshot itself is at fault, the request for whole blocks reports that. */
   private static boolean meansNoPatch(FailureCode code) {
     return code == FailureCode.NEEDS_UPGRADE
         || (!code.retryable() && code != FailureCode.CANCELLED);
@@ -185,7 +189,7 @@ public final class PulledPatch implements AutoCloseable {
         return bytes;
       } catch (PatchPendingException e) {
         if (e.status() == PatchPendingException.MAKING) {
-          // An honest source has waited already. A hostile one must not make this a flood.
+          // Back off: a hostile source could respond at once and so cause a flood of requests.
           pause(pauses);
         } else if (surveys++ < MAX_TRIES) {
           answerSurvey(secret);
@@ -204,7 +208,7 @@ public final class PulledPatch implements AutoCloseable {
     }
   }
 
-  /** The prints cross the control port, because other regions have the source's data key too. */
+  /** Sends the fingerprints of the delta base to the source. They use the control port's TLS, not the source's data key, because other regions have that key too. */
   private void answerSurvey(byte[] secret) throws FailureException {
     SurveyAnswers answers =
         new SurveyAnswers(base().version(), Pages.of(secret), base().reuse(), context);

@@ -28,10 +28,10 @@ public final class PulledSegment implements AutoCloseable {
   private @Nullable SegmentOpener opener;
 
   /**
-   * Fetches nothing yet.
+   * Creates a segment that is fetched lazily.
    *
-   * @param dataKey seals the source. It stays open
-   * @param disk was checked against the digest
+   * @param dataKey the source snapshot's data key, which the caller closes
+   * @param disk the disk's hashes, already checked against the digest
    */
   public PulledSegment(
       DataKey dataKey,
@@ -47,8 +47,9 @@ public final class PulledSegment implements AutoCloseable {
   }
 
   /**
-   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull.
-   */
+   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull. 
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the hashes differ, {@code SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code SOURCE_UNREACHABLE}
+ */
   public synchronized SegmentHead head(SegmentPull pull) throws FailureException {
     if (opener == null) {
       SegmentOpener fetched = new SegmentOpener(dataKey, content, pull.segment(), pull.head());

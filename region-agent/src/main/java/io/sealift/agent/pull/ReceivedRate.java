@@ -3,7 +3,7 @@ package io.sealift.agent.pull;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How fast bytes arrived over one link, while they last did. Thread-safe. */
+/** A moving average of one link's throughput, which ignores idle time. Thread-safe. */
 final class ReceivedRate {
   /** After this time, the earlier bytes count half. */
   private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();

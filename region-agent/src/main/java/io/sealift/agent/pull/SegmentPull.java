@@ -66,7 +66,7 @@ public final class SegmentPull implements AutoCloseable {
   private long lastReadNanos;
   private boolean needsAll;
 
-  /** All parts come from the same agent, which reads the segment from its bucket only once. */
+  /** Selects the source agent. All parts come from the same agent, which reads the segment from its bucket only once. */
   private long order = ThreadLocalRandom.current().nextLong();
 
   private long receivedAtNanos = System.nanoTime();
@@ -108,7 +108,7 @@ public final class SegmentPull implements AutoCloseable {
     return link().speeds().get(context.head().jobId());
   }
 
-  /** Whether a patch would pay, according to the measurements so far. */
+  /** Whether a patch is faster than whole blocks, according to the measurements so far. */
   LinkSpeed.Way way() {
     return speed().way(wanted.transfer(), rate.bytesPerSecond());
   }
@@ -122,7 +122,7 @@ public final class SegmentPull implements AutoCloseable {
     return wanted;
   }
 
-  /** Asks the agent that all sites ask for this snapshot's patches, so that only one makes them. */
+  /** Switches to the agent that all sites ask for this snapshot's patches, so that only one makes them. */
   void askPatchMaker() {
     disconnect();
     order = wanted.source().snapshotId().value().hashCode();
@@ -177,7 +177,7 @@ public final class SegmentPull implements AutoCloseable {
     return wanted.receipt().segment();
   }
 
-  /** Says that no block is here. One request may then get the head and all blocks. */
+  /** Declares that no block can be reused locally. One request may then get the head and all blocks. */
   public void expectAllBlocks() {
     needsAll = true;
   }

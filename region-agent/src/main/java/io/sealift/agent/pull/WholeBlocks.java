@@ -20,7 +20,9 @@ public record WholeBlocks(SegmentPull own, PulledSegment segment, SegmentReceive
     return receiver.wantsPatch(source(own), own.speed(), own.way());
   }
 
-  /** Gets all missing blocks. */
+  /** Gets all missing blocks. 
+ * @throws FailureException with {@code SOURCE_CORRUPT}, {@code TRANSFER_CORRUPT} or {@code DIGEST_MISMATCH} for a bad block, {@code SOURCE_UNREACHABLE}, or the code of the store or the stop signal
+ */
   public void getAll(AttemptContext context) throws FailureException {
     ParallelPull.run(context, own, this);
   }

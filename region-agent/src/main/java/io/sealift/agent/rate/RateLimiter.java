@@ -54,8 +54,9 @@ public final class RateLimiter {
 
   /**
    * Waits until earlier bytes no longer exceed the rate, then counts these bytes. Returns whether
-   * it waited.
-   */
+   * it waited. 
+ * @throws FailureException if {@code stop} ends the wait, or with {@code AGENT_STOPPING} after an interrupt
+ */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
     lock.lock();
     try {

@@ -6,7 +6,7 @@ import io.sealift.model.StopSignal;
 import java.util.Optional;
 
 /**
- * This agent's share of its region's bandwidth calendar. Pulls pay before they send a request, and
+ * This agent's share of its region's bandwidth calendar. Pulls acquire their bytes before they send a request, and
  * request little at once. Otherwise each connection would fill its socket's buffer at full speed.
  * Thread-safe.
  */
@@ -19,7 +19,7 @@ public final class RegionLimit {
   private final RateLimiter limiter = new RateLimiter(Optional.empty());
   private volatile boolean isOff;
 
-  /** Takes bytes per second: 0 for off, empty for no limit. */
+  /** Sets the limit in bytes per second: 0 pauses all pulls, and empty means no limit. */
   public void set(Optional<Long> rate) {
     isOff = rate.equals(Optional.of(0L));
     if (!isOff) {
@@ -27,7 +27,7 @@ public final class RegionLimit {
     }
   }
 
-  /** {@link Long#MAX_VALUE} without a limit. */
+  /** Returns the current limit, or {@link Long#MAX_VALUE} if there is none. */
   public long bytesPerSecond() {
     return limiter.bytesPerSecond();
   }

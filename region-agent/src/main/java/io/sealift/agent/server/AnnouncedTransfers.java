@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The uploads and downloads that users announced and did not start yet. Each one can start once,
- * and only soon. So a listener at the block port cannot repeat a request. Safe for use by many
+ * and only soon. So an eavesdropper at the block port cannot replay a request. Safe for use by many
  * threads.
  */
 final class AnnouncedTransfers {

@@ -85,7 +85,7 @@ public final class AnnouncementHandler {
     return new SegmentTransfer.Ready(blockPort, id);
   }
 
-  /** {@code stop} ends the transfer when its right ends. */
+  /** An authorized transfer. {@code stop} ends it when the user's permission ends. */
   record Admitted(TransferTicket.OfUser ticket, StopSignal stop) {}
 
   /**

@@ -72,7 +72,7 @@ final class Answers {
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
   }
 
-  /** A newer client must not take a path that this release lacks for a missing image. */
+  /** Refuses an unknown path, and names a difference of releases. A newer client must not take a path that this release lacks for a missing image. */
   void refuseUnknownPath() {
     ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME))
         .ifPresentOrElse(

@@ -54,10 +54,10 @@ public final class BlockServer extends HttpPort {
   private static final int KEY_AWAY = 424;
   private static final int STORE_AWAY = 502;
 
-  /** There is no patch or no check, but the blocks may be pulled unchanged. */
+  /** The status if a patch or check is unavailable. Whole blocks may still be pulled. */
   private static final int UNABLE = 409;
 
-  /** The server then asks for a retry, because a site disconnects after 15 s of silence. */
+  /** How long a request waits for a patch: less than the client's read timeout of 15 s. */
   private static final long PATCH_WAIT_SECONDS = 10;
 
   /**
@@ -159,9 +159,10 @@ public final class BlockServer extends HttpPort {
       throw new HttpRefusalException(503, "agent is stopping");
     }
     BlockPath path =
-        BlockPath.parse(String.valueOf(request.path()))
-            .filter(any -> request.query() == null)
-            .orElseThrow(() -> new HttpRefusalException(404, "no such resource"));
+        BlockPath.parse(String.valueOf(request.path())).orElse(null);
+if (path == null || request.query() != null) {
+throw new HttpRefusalException(404, "no such resource");
+}
     if (!request.method().equals(HttpMethod.GET)) {
       throw new HttpRefusalException(405, "only GET is served here");
     }
@@ -236,7 +237,7 @@ public final class BlockServer extends HttpPort {
     };
   }
 
-  /** A site waits for a service, because that is cheaper than whole blocks on a slow link. */
+  /** Maps a patch's failure to a status. In an outage a site waits, as whole blocks cost more. */
   private static HttpRefusalException noPatch(Throwable problem) {
     Throwable cause =
         problem instanceof CompletionException
@@ -327,8 +328,7 @@ public final class BlockServer extends HttpPort {
   }
 
   /**
-   * Distinguishes a damaged segment, which stays damaged, from a store that may become available
-   * again.
+   * Maps a store's failure to a status, which tells permanent damage from an outage.
    */
   private static HttpRefusalException refused(StoreException problem) {
     return new HttpRefusalException(
@@ -362,7 +362,7 @@ public final class BlockServer extends HttpPort {
             });
   }
 
-  /** Names the files that hang while they are sent. Call it once a second. */
+  /** Reports the files that hang while they are sent. Call it once a second. */
   public void watch(ObjIntConsumer<SnapshotId> suspect) {
     sends.watch(suspect);
   }

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
  * the body is empty.
  */
 public final class BodyReader extends ChannelInboundHandlerAdapter implements AutoCloseable {
-  /** With more bytes, the socket is not read. Netty may then add the rest of one turn, 1 MiB. */
+  /** The high-water mark: with more queued bytes, the socket is not read. Netty may still finish its read loop, which adds up to 1 MiB. */
   private static final int MAX_WAITING_BYTES = 1 << 20;
 
   /** The most bytes in one read. Each read wakes the reading thread, so few reads are cheaper. */
   static final int MAX_READ_BYTES = MAX_WAITING_BYTES / 4;
 
-  /** Below this, the socket is read again. */
+  /** The low-water mark: below it, the socket is read again. */
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
   /** How long {@link #MIN_BYTES} may take. A client that sends slowly must not keep a thread. */
@@ -45,10 +45,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
 
   private static final int MIN_BYTES = 64 << 10;
 
-  /** A smaller part would keep Netty's whole receive buffer in memory, so it is copied. */
+  /** Smaller parts of the body are copied, because they would keep Netty's whole receive buffer in memory. */
   private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
-  /** More than the memory that a part needs beside its bytes. */
+  /** An upper bound for the memory overhead of one queued part. */
   private static final int PART_BYTES = 256;
 
   private static final ByteBuf END = Unpooled.EMPTY_BUFFER;
@@ -119,7 +119,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       channel.config().setAutoRead(false);
     }
     waiting.add(part);
-    // The reader may have taken or discarded the others in the meantime.
+    // The reader may have taken or discarded the queued parts in the meantime.
     resume();
   }
 
@@ -155,7 +155,8 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     }
   }
 
-  /** Fills the range. Fails if the body ends too early, or arrives too slowly. */
+  /** Reads exactly {@code length} bytes of the body into the array.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends too early or arrives too slowly, or the failure of {@code stop} */
   public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
     long deadline = System.nanoTime() + TIMEOUT.toNanos();

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The control port: grants, manifests and surveys for agents, announcements of uploads and
+ * The control port: grants, manifests and fingerprint exchanges for agents, announcements of uploads and
  * downloads for users, key trials for coordinators, and {@link HostApi}. Every request needs TLS,
  * and all but the greeting a ticket or a host's proof.
  */
@@ -98,7 +98,7 @@ public final class ControlServer extends HttpPort {
     } else if (request.query() != null) {
       answers.refuse(new HttpRefusalException(400, "a query is not allowed here"));
     } else if (path.equals(SourceClient.GRANTS) && request.method().equals(HttpMethod.POST)) {
-      // This request and the next have no body. One that is sent anyway is dropped unread.
+      // Requests for grants and manifests have no body. One that is sent anyway is dropped unread.
       answers.jsonOf(() -> StrictJson.text(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
       answers.jsonOf(() -> handlers.manifests.handle(request));

@@ -43,7 +43,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     return sent -> metrics.bytes("downloaded").increment((double) sent);
   }
 
-  /** Returns the list that proves each segment. The client checks it against the digest. */
+  /** Returns the hashes of the disk's segments. The client checks them against the digest. */
   SegmentTransfer.SegmentList segments(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
     try (OpenedSnapshot opened = snapshot(ticket, trace)) {

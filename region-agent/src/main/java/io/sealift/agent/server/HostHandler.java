@@ -59,7 +59,7 @@ public final class HostHandler {
   private final AuditTrail audit;
   private final MeterRegistry meters;
 
-  /** A download announces each segment, but gets one audit record. */
+  /** The reads that are already audited. A download announces each segment, but should get only one audit record. */
   private final Cache<List<Object>, Boolean> recordedReads =
       Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
 
@@ -68,7 +68,7 @@ public final class HostHandler {
     this.diskKeys = new HostDiskKeys(access, kms);
     this.audit = audit;
     this.meters = meters;
-    // So that dashboards show zero before the first request.
+    // Register the counters now, so that dashboards show zero before the first request.
     for (String action :
         Stream.concat(Stream.of(READ), POSTS.stream().map(ApiRoute::toString)).toList()) {
       for (String outcome : List.of("accepted", "refused")) {

@@ -76,7 +76,7 @@ public abstract class HttpPort {
     server.requestHandler(
         request -> {
           ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
-          // The block port signs each refusal, on the event loop.
+          // Disconnect instead of refusing, because the block port would have to sign a refusal.
           if (!place.admitsRequest()) {
             place.cut();
             return;
@@ -84,7 +84,7 @@ public abstract class HttpPort {
           place.arrived();
           request.response().endHandler(ended -> place.answered());
           if (request.headers().contains(ReleaseHeader.NAME)) {
-            // At the last moment, because a refusal clears the headers.
+            // Set the release header last, because a refusal clears the headers.
             request
                 .response()
                 .headersEndHandler(
@@ -95,7 +95,7 @@ public abstract class HttpPort {
         });
   }
 
-  /** Returns the port, which is a free one if 0 was given. */
+  /** Starts to listen. Returns the port, which is a free one if 0 was given. */
   public Future<Integer> listen(String host, int port) {
     return server.listen(port, host).map(HttpServer::actualPort).map(OwnSockets::limitPackets);
   }

@@ -20,7 +20,7 @@ final class ReadSessions {
   private static final int MAX_SESSIONS = 2048;
   private static final Duration IDLE = Duration.ofMinutes(10);
 
-  /** Requests on several connections may overtake each other by this many numbers. */
+  /** The size of the anti-replay window. Requests on several connections may overtake each other by this many numbers. */
   private static final int WINDOW = 256;
 
   /** {@code used} stores the highest number of a request for each remainder by {@link #WINDOW}. */
@@ -38,7 +38,7 @@ final class ReadSessions {
   }
 
   /**
-   * Returns the request's session. Empty if it is unknown, or the request is forged or repeated.
+   * Returns the request's session. Empty if it is unknown, or the request is forged or replayed.
    */
   Optional<Announced> admit(ReadRequest request, String authorization) {
     Session session = sessions.getIfPresent(request.sessionId());

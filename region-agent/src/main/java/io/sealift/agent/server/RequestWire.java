@@ -21,7 +21,7 @@ import java.util.concurrent.TimeoutException;
  * event loop, then used by one other thread.
  */
 final class RequestWire implements SealedChannel.Wire, AutoCloseable {
-  /** Enough for a block at 2 KB/s. */
+  /** The timeout for writing one frame: enough for a block at 2 KB/s. */
   private static final long WRITE_TIMEOUT_SECONDS = 300;
 
   private final Optional<BodyReader> body;
@@ -44,7 +44,7 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
         stop);
   }
 
-  /** For a request without a body. The wire cannot read, and the connection stays open. */
+  /** Creates a write-only transport for a request without a body. The connection stays open. */
   static RequestWire answerOnly(HttpServerRequest request, StopSignal stop) {
     return new RequestWire(Optional.empty(), request.response(), stop);
   }
@@ -88,7 +88,7 @@ final class RequestWire implements SealedChannel.Wire, AutoCloseable {
     body.orElseThrow().readFully(into, length, waiting);
   }
 
-  /** A client sends no refusal, and it may send its next messages in advance. */
+  /** Always false: waiting input is never a refusal here, but only a client's pipelined messages. */
   @Override
   public boolean hasInput() {
     return false;

@@ -54,7 +54,7 @@ final class SegmentRelay {
   }
 
   /**
-   * A single block goes at once, because its reader measures the link with it. Long links ask for
+   * Returns the buffer size for a range. A single block is sent in one piece, because the client measures the link with it. High-latency links ask for
    * many short ranges at the same time, so these get small pieces.
    */
   private static int pieceBytes(long rangeBytes) {
@@ -89,7 +89,7 @@ final class SegmentRelay {
             })
         .onFailure(
             problem -> {
-              // The reader asks again, and then gets the reason.
+              // Only close the connection: the client retries, and then gets the error.
               LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
               answer.request().connection().close();
               release(answer);

@@ -17,7 +17,7 @@ final class SendWatch {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SendWatch.class);
 
-  /** A wrong suspicion costs only the check of one segment. */
+  /** How long an event loop may be blocked before its file is reported. A false alarm costs only the check of one segment. */
   static final int BLOCKED_SECONDS = 20;
 
   /** One file that is being sent. Only the watching thread counts its seconds. */
@@ -44,7 +44,7 @@ final class SendWatch {
     return () -> sends.remove(send);
   }
 
-  /** Call it once a second. Names each file of a blocked event loop once. */
+  /** Reports each file that is being sent on a blocked event loop, once. Call it every second. */
   void watch(ObjIntConsumer<SnapshotId> suspect) {
     for (Send send : sends) {
       if (send.hasAnswered.getAndSet(false)) {

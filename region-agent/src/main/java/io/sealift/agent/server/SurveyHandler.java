@@ -13,7 +13,7 @@ import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 
 /**
- * Takes a site's answers about its older version, for a patch that this region cannot make alone.
+ * Receives the fingerprints of a site's delta base, for a patch against a version that this region lacks.
  */
 record SurveyHandler(TicketGate gate, Patches patches) {
   String handle(HttpServerRequest request, byte[] body)

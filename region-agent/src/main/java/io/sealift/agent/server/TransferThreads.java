@@ -69,7 +69,7 @@ final class TransferThreads implements AutoCloseable {
   }
 
   /**
-   * Frees the place of a started transfer, also if its thread still waits for a disk that hangs.
+   * Frees the slot of a started transfer, also if its thread still waits for a disk that hangs.
    */
   synchronized void release(Object user, Runnable transfer) {
     if (!running.remove(new Waiting(user, transfer))) {

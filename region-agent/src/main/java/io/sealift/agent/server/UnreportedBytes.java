@@ -15,8 +15,7 @@ final class UnreportedBytes {
   private final Map<AccountId, Long> taken = new HashMap<>();
 
   /**
-   * Counts a segment until {@link #free}. A single one may always start, so that the engine fails
-   * its import with the reason.
+   * Reserves quota for a segment until {@link #free}. An account's only upload may always start, so that the engine can fail its import with a quota error.
    *
    * @param roomBytes the rest of the quota, if there is one
    * @throws HttpRefusalException if the segment must wait for others

@@ -61,10 +61,10 @@ public final class UploadHandler {
   private final OlderSnapshots bases;
   private final UnitPool pool;
 
-  /** Lets one upload at a time use the pool. The buffers of such turns stay empty. */
+  /** A mutex that lets one upload at a time use the buffer pool. Its own buffers are never used. */
   private final UnitPool turns = new UnitPool(0);
 
-  /** Lets one upload of each account wait for that turn, so that no account crowds out another. */
+  /** Lets one upload of each account wait for {@link #turns}, so that no account crowds out another. */
   private final LoadingCache<AccountId, UnitPool> accountTurns =
       Caffeine.newBuilder().weakValues().build(account -> new UnitPool(0));
 
@@ -92,7 +92,7 @@ public final class UploadHandler {
     this.running = attempts.running();
   }
 
-  /** An upload has no task. Each segment gets an id like one, so that its progress counts once. */
+  /** Creates the context of an upload. An upload has no task, so each segment gets a stable synthetic task id, and its progress counts only once. */
   AttemptContext begin(TransferTicket.Upload ticket, int segment, TraceParent trace) {
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     String place =
@@ -148,7 +148,7 @@ public final class UploadHandler {
     }
   }
 
-  /** An upload with known blocks. */
+  /** A running upload, after the client has sent the hashes of its blocks. */
   private record Upload(
       AttemptContext context,
       Announced transfer,
@@ -176,7 +176,7 @@ public final class UploadHandler {
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
       upload.transfer().stop().check();
-      // The user decides how long an upload takes, so both may have changed meanwhile.
+      // Check again: during a slow upload, the snapshot or this segment may have been finished.
       requireUnfinished(upload.ticket());
       if (!unfinished.store().files(upload.ticket().snapshotId(), blocks.segment()).isEmpty()) {
         throw new HttpRefusalException(
@@ -213,7 +213,7 @@ public final class UploadHandler {
       throws FailureException {
     Transfer transfer = upload.transfer().transfer();
     TransferTicket.Upload ticket = upload.ticket();
-    Optional<SnapshotId> base = ticket.base().filter(id -> transfer != Transfer.FULL);
+    Optional<SnapshotId> base = transfer == Transfer.FULL ? Optional.empty() : ticket.base();
     KeyWork work = KeyWork.of(ticket).in(upload.context().trace());
     LinkSpeed link = links.get(ticket.head().jobId());
     UploadProgress progress = new UploadProgress(upload.context(), upload.channel());

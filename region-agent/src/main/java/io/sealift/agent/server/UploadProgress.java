@@ -14,7 +14,7 @@ import io.sealift.model.StopSignal;
  * read could then keep them from all others. Confined to the upload's thread.
  */
 final class UploadProgress implements StopSignal {
-  /** The user hears of each further usual block. */
+  /** Progress is sent to the user after this many bytes, which is one block of the usual size. */
   private static final int STEP_BYTES = 512 << 10;
 
   private final AttemptContext context;

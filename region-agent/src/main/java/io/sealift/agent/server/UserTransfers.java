@@ -38,8 +38,7 @@ public final class UserTransfers implements AutoCloseable {
   private static final Pattern HASHES = Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/hashes");
 
   /**
-   * A client takes a minute of silence for a broken connection. So it learns earlier that it must
-   * wait.
+   * How long a transfer may be queued before it is refused as busy. Less than the client's read timeout of one minute.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -79,10 +78,7 @@ public final class UserTransfers implements AutoCloseable {
    */
   public boolean carry(HttpServerRequest request) {
     Optional<ReadRequest> read =
-        ReadRequest.parse(
-                String.valueOf(request.path()),
-                String.valueOf(request.getHeader(BlockBitmap.HEADER)))
-            .filter(any -> request.method().equals(HttpMethod.GET));
+        request.method().equals(HttpMethod.GET) ? ReadRequest.parse(String.valueOf(request.path()), String.valueOf(request.getHeader(BlockBitmap.HEADER))) : Optional.empty();
     if (read.isEmpty() && !AnnouncementHandler.handles(request)) {
       return false;
     }
@@ -92,7 +88,9 @@ public final class UserTransfers implements AutoCloseable {
             : announcements
                 .sessions()
                 .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
-    found.ifPresent(any -> ConnectionGuard.placeOf(request).authenticated());
+    if (found.isPresent()) {
+ConnectionGuard.placeOf(request).authenticated();
+}
     Answers answers =
         new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {
@@ -169,7 +167,7 @@ public final class UserTransfers implements AutoCloseable {
       return false;
     }
     SnapshotId snapshot = new SnapshotId(path.group(1));
-    // Anybody can send a request. Without its ticket, it must not take the place of a transfer.
+    // Check the ticket first, so that an unauthenticated request cannot occupy a transfer slot.
     vertx
         .executeBlocking(
             () -> announcements.admit(request, "downloads", snapshot, answers.trace()).ticket(),
@@ -193,7 +191,7 @@ public final class UserTransfers implements AutoCloseable {
     void run() throws Exception;
   }
 
-  /** Runs work in a place of the ticket's user. {@code end} follows, also after a refusal. */
+  /** Runs work in a transfer slot of the ticket's user. {@code end} runs afterwards, also after a refusal. */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void run(
@@ -202,7 +200,7 @@ public final class UserTransfers implements AutoCloseable {
       Answers answers,
       Work work,
       Runnable end) {
-    // One host must not stop the VMs of the others, which usually have the same account.
+    // Reads are limited per access key: hosts share an account, and one must not starve the rest.
     Object user =
         threads == reads
             ? ticket.rights().stream().filter(Right::namesAccessKey).toList()
@@ -212,7 +210,7 @@ public final class UserTransfers implements AutoCloseable {
           answers.refuse(new HttpRefusalException(429, "the agent is busy with other transfers"));
           end.run();
         };
-    // The timer would keep the buffers of a finished transfer.
+    // The queue timer must be cancelled, or it would keep a finished transfer's buffers alive.
     AtomicLong timer = new AtomicLong();
     Runnable transfer =
         () ->
@@ -229,7 +227,7 @@ public final class UserTransfers implements AutoCloseable {
                   }
                 });
     if (threads == reads) {
-      // A read ends with its connection, unless a file hangs. The store limits such threads.
+      // Free the slot when the client leaves, even if a file hangs. The store limits hung threads.
       answers.whenAbandoned(() -> reads.release(user, transfer));
     }
     timer.set(

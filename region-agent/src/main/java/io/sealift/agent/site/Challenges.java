@@ -10,7 +10,7 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 
 /**
- * Issues challenges and recognizes them. A challenge contains its time and a MAC, so clients
+ * Issues and verifies stateless challenges for the authentication of hosts. A challenge contains its time and a MAC, so clients
  * without a key cannot fill any memory. Safe for use by many threads.
  */
 final class Challenges {
@@ -26,7 +26,7 @@ final class Challenges {
     this.start = steady.instant();
   }
 
-  /** It begins with the certificate's hash, so that hosts notice a challenge that was relayed. */
+  /** Returns a new challenge. It starts with the certificate's hash, so that hosts notice a challenge that was relayed. */
   String next(String certificateSha256) {
     return withMac(certificateSha256 + "-" + Duration.between(start, steady.instant()).toNanos());
   }

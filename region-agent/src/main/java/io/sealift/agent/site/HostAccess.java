@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 public final class HostAccess {
 
   /**
-   * Coordinators announce their time only each minute, so this needs a second sign of an outage.
+   * The silence after which the site counts as offline, if Kafka is also unreachable. Silence alone is not enough, because coordinators announce their time only once a minute.
    */
   private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
@@ -50,7 +50,7 @@ public final class HostAccess {
   private volatile boolean isCaughtUp;
   private volatile BooleanSupplier isCutOff = () -> false;
 
-  /** {@code steady} must not jump. */
+  /** {@code steady} must be a monotonic clock. */
   public HostAccess(RegionId region, CoordinatorTime time, InstantSource steady) {
     this.region = region;
     this.time = time;
@@ -58,7 +58,7 @@ public final class HostAccess {
     this.challenges = new Challenges(steady);
   }
 
-  /** While Kafka does not answer, the site counts as alone sooner. */
+  /** Sets the test for an unreachable Kafka. While it is true, the site counts as offline after a shorter silence. */
   public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
     isCutOff = isKafkaUnreachable;
   }
@@ -71,6 +71,9 @@ public final class HostAccess {
     return region;
   }
 
+/** Returns the agent's signed greeting, with a new challenge for the host.
+ * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
+ */
   public Greeting greet(String certificateSha256) {
     String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
     return new Greeting(
@@ -81,7 +84,9 @@ public final class HostAccess {
         Optional.empty());
   }
 
-  /** Returns the access key that has signed the proof. {@link #require} checks its rights. */
+  /** Returns the access key that has signed the proof. {@link #require} checks its rights. 
+ * @throws RefusedException with {@code UNAUTHENTICATED} for an invalid challenge, {@code UNKNOWN_ACCESS_KEY} for an unknown key or a wrong signature, or {@code UNAVAILABLE} without a usable view
+ */
   public HostKey authenticate(HostProof proof) {
     SiteView newest = usableView();
     if (!challenges.isValid(proof.challenge())) {
@@ -123,8 +128,8 @@ public final class HostAccess {
 
   private void requireContact(long maxSeconds) {
     // A restarted site cannot know how long it was off.
-    Optional<Duration> silence = time.silence().filter(any -> isCaughtUp);
-    if (silence.isEmpty()) {
+    Optional<Duration> silence = time.silence();
+if (silence.isEmpty() || !isCaughtUp) {
       throw RefusedException.unavailable(
           "",
           "region %s has a --max-offline limit, and has not reached the head office since its agent started"
@@ -138,18 +143,23 @@ public final class HostAccess {
     }
   }
 
+/** Returns the matching images that the caller may see.
+ * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code EXPIRED_ACCESS_KEY}, or {@code UNAVAILABLE} without a usable view or after the offline limit
+ */
   public SiteImages find(HostKey caller, ImageChoice choice) {
     Rights now = require(caller);
     return new SiteImages(now.view().find(now.key(), choice), now.key().transfer(), alone());
   }
 
-  /** Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it. */
+  /** Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it. 
+ * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the image's own refusal, or as {@link #find} does
+ */
   public DiskDigest requireReadable(HostKey caller, SnapshotId snapshot) {
     Rights now = require(caller);
     return now.view().requireReadable(now.key(), snapshot);
   }
 
-  /** An agent that has just joined is not alone: the next announcement may take ten seconds. */
+  /** Returns since when the site has had no contact with a coordinator, or empty if it has contact. An agent that has just joined counts as having contact, because the next announcement may take ten seconds. */
   public Optional<Alone> alone() {
     boolean hasContact =
         time.silence()
@@ -159,7 +169,7 @@ public final class HostAccess {
     return hasContact ? Optional.empty() : Optional.of(new Alone(lastHeard()));
   }
 
-  /** Returns 0 while the site is not alone. */
+  /** Returns how long the site has been without a coordinator, or 0 if it has contact. */
   public long secondsAlone() {
     return alone().map(site -> Duration.between(site.since(), time.now()).toSeconds()).orElse(0L);
   }
@@ -168,7 +178,7 @@ public final class HostAccess {
     return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Also for a wrong signature, so that a caller cannot learn which access keys exist. */
+  /** The refusal for an unknown access key. It is also used for a wrong signature, so that a caller cannot learn which access keys exist. */
   private static RefusedException unknownKey() {
     return new RefusedException(Reason.UNKNOWN_ACCESS_KEY, "");
   }
@@ -183,7 +193,7 @@ public final class HostAccess {
     return view.orElseThrow(this::noView);
   }
 
-  /** A view that needs a newer release may withdraw any right, so the last one grants nothing. */
+  /** Refuses all hosts while {@code why} is present. A view that needs a newer release may withdraw any right, so the previous view must not be used. */
   void refuseAll(Optional<NewerReleaseException> why) {
     newer = why;
   }

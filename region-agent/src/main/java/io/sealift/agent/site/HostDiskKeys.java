@@ -29,6 +29,9 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
 
   private static final String SERVICE = "service";
 
+/** Creates a passphrase for a VM's disk, and wraps it with the chosen key.
+ * @throws RefusedException with {@code OUT_OF_SCOPE} for an image outside the caller's scope, {@code NO_SUCH_KEY}, {@code KEY_NOT_ENABLED}, {@code KEY_DISABLED} or {@code KEY_PENDING_DELETION} for an unusable key, or {@code UNAVAILABLE} in an outage
+ */
   public DiskPassphrase create(HostKey caller, NewDiskKey wanted, TraceParent trace) {
     List<KeyJson> keys = keysFor(caller, wanted.owner(), wanted.name());
     KeyReference key = resolve(keys, caller.account(), wanted.key());
@@ -43,7 +46,8 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
     }
   }
 
-  /** The disk's image may be deleted. */
+  /** Unwraps the passphrase of a VM's disk. This also works after the disk's image was deleted.
+ * @throws RefusedException with {@code MALFORMED_CIPHERTEXT} if the wrapped key does not belong to this disk; otherwise as {@link #create} does */
   public DiskPassphrase unwrap(HostKey caller, DiskKey disk, TraceParent trace) {
     List<KeyJson> keys = keysFor(caller, disk.owner(), disk.name());
     // After a restore of the head office, the ring may have a key that the view lacks.

@@ -97,7 +97,7 @@ public final class HostService implements AutoCloseable {
     return access.view().isPresent();
   }
 
-  /** Throws only in an outage. */
+  /** Loads the saved view and time, and ignores damaged files. Throws only in an outage of the key service. */
   private synchronized void open() throws KmsException {
     try {
       Optional<StateFiles.StateKey> key = StateFiles.readKey(owner.directory());
@@ -136,7 +136,7 @@ public final class HostService implements AutoCloseable {
     saveIfDue();
   }
 
-  /** While this is true, the agent must not report that it is ready: VMs would fail to start. */
+  /** Whether the offline limit refuses all hosts until a coordinator is reached. While this is true, the agent must not report that it is ready: VMs would fail to start. */
   public boolean awaitsCoordinator() {
     return access.awaitsCoordinator();
   }
@@ -171,14 +171,14 @@ public final class HostService implements AutoCloseable {
     }
   }
 
-  /** Returns the report that is due. A retry that fails again needs none. */
+  /** Saves the view and the time, and returns the report to send, if any. A retry that fails again is not reported. */
   private synchronized Optional<ViewApplied> save(boolean isReportDue) {
     hasFailed = false;
     try {
       if (!closed && access.hasJoined()) {
         createIfNeeded();
       }
-      // A state that did not open has left the time unknown.
+      // If the saved state could not be loaded, the time is unknown until the agent has joined.
       if (closed || files.isEmpty() || (!access.hasJoined() && saved.isEmpty())) {
         return Optional.empty();
       }
@@ -193,12 +193,15 @@ public final class HostService implements AutoCloseable {
       warnOnce("cannot save the site's view, trying again", e);
       hasFailed = true;
     }
-    return files.filter(any -> access.hasJoined() && (isReportDue || !hasFailed)).map(this::report);
+    if (access.hasJoined() && (isReportDue || !hasFailed)) {
+return files.map(this::report);
+}
+return Optional.empty();
   }
 
   private void createIfNeeded() throws KmsException, IOException {
     if (files.isEmpty()) {
-      // The key ring may have moved to its place since the first try.
+      // The key ring may have moved into the bucket since the first try.
       open();
     }
     Optional<KeyRingId> ring = known.ring().ringId();

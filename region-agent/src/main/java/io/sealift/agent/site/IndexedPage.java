@@ -29,7 +29,7 @@ record IndexedPage(ViewPage page, List<Entry> images) {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(IndexedPage.class);
 
-  /** Only the fields that the agent decides by, because a region may have 50,000 images. */
+  /** One image of the view. It keeps only the fields that access decisions need, because a region may have 50,000 images. */
   record Entry(
       SharedText text,
       AccountId owner,
@@ -45,7 +45,7 @@ record IndexedPage(ViewPage page, List<Entry> images) {
     }
   }
 
-  /** Leaves out an image that cannot be parsed, so that it does not hold back a withdrawal. */
+  /** Indexes a page. Skips an image that cannot be parsed, so that the page's revocations still take effect. */
   static IndexedPage of(ViewPage page) {
     List<Entry> entries = new ArrayList<>();
     for (SharedText text : page.images()) {
@@ -61,7 +61,7 @@ record IndexedPage(ViewPage page, List<Entry> images) {
     return new IndexedPage(page, List.copyOf(entries));
   }
 
-  /** An image that needs a newer release stays in the index, so that it does not look deleted. */
+  /** Parses one image. An image that needs a newer release stays in the index, so that it does not look deleted. */
   private static Entry entry(SharedText text) throws IOException {
     String json = text.image().text();
     try {

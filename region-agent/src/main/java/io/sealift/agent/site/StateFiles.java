@@ -45,7 +45,7 @@ final class StateFiles implements AutoCloseable {
   private static final String TIME = "time";
   private static final String PAGE = "page-";
 
-  /** Every account may use the region's default key, and the wrapped key does not name it. */
+  /** A placeholder account for wrapping the state's data key. Every account may use the region's default key, and the wrapped key does not name it. */
   private static final AccountId CALLER = new AccountId("agent");
 
   private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.lenient(StateKey.class);
@@ -54,7 +54,7 @@ final class StateFiles implements AutoCloseable {
   private static final JsonMessageCodec<CoordinatorTime.Estimate> TIMES =
       JsonMessageCodec.lenient(CoordinatorTime.Estimate.class);
 
-  /** The only file that is not encrypted. */
+  /** The wrapped data key of the saved state. It is the only file that is not encrypted. */
   record StateKey(KeyRingId ringId, WrappedKey wrappedKey) {}
 
   private final Path directory;
@@ -68,7 +68,7 @@ final class StateFiles implements AutoCloseable {
     this.key = key;
   }
 
-  /** Empty if the agent has saved nothing yet. */
+  /** Reads the wrapped data key of the saved state. Empty if the agent has saved nothing yet. */
   static Optional<StateKey> readKey(Path directory) throws IOException, MessageFormatException {
     Path file = directory.resolve(KEY);
     return Files.isRegularFile(file)
@@ -81,7 +81,7 @@ final class StateFiles implements AutoCloseable {
     return new StateFiles(directory, saved.ringId(), kms.unwrap(saved.wrappedKey(), context));
   }
 
-  /** Replaces any earlier state. */
+  /** Creates an empty saved state in the directory, and deletes any earlier one. */
   static StateFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
     // A writer of the store may have planted a link to the key ring.
@@ -89,7 +89,7 @@ final class StateFiles implements AutoCloseable {
       Files.delete(directory);
     }
     if (!Files.exists(directory)) {
-      // Not its parents: they are missing if the store is no longer mounted.
+      // Do not create the parents: they are missing if the store is no longer mounted.
       Files.createDirectory(directory);
       Directories.sync(Directories.of(directory));
     }
@@ -126,7 +126,7 @@ final class StateFiles implements AutoCloseable {
           throw e;
         }
       } catch (IOException | MessageFormatException e) {
-        // The next one may be intact.
+        // Skip this damaged key file: that of the next agent may be intact.
       }
     }
     return Optional.empty();
@@ -144,7 +144,7 @@ final class StateFiles implements AutoCloseable {
     return key.signer();
   }
 
-  /** Empty before the first view. */
+  /** Reads the saved view. Empty if none was saved yet. */
   Optional<SiteView> readView() throws IOException, MessageFormatException {
     if (!Files.exists(directory.resolve(HEAD))) {
       return Optional.empty();

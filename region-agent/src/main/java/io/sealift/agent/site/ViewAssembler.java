@@ -16,7 +16,7 @@ final class ViewAssembler {
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
 
-  /** The last records of these keys need a newer release. */
+  /** The Kafka record keys for which the latest record needs a newer release. */
   private final Map<String, NewerReleaseException> unusable = new HashMap<>();
 
   void addNewer(String key, NewerReleaseException why) {

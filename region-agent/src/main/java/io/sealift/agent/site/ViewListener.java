@@ -44,7 +44,7 @@ final class ViewListener implements RecordHandler {
       e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
-    // Until then, a head may be one that compaction has not removed yet.
+    // Wait until the topic is read to its end: an earlier head may be stale but not yet compacted.
     if (isCaughtUp) {
       apply();
     }

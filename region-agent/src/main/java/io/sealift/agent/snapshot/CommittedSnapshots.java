@@ -48,8 +48,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * The snapshots of a store. {@code keys} must be the region's key service, which unwraps their
-   * data keys.
+   * {@code keys} must be the region's key service, which unwraps the snapshots' data keys.
    */
   public CommittedSnapshots(
       RegionId region, SegmentStore store, KeyWrapper keys, Suspicions suspicions) {
@@ -69,7 +68,7 @@ public final class CommittedSnapshots implements NamedFiles {
     this.manifests = manifests;
   }
 
-  /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
+  /** Returns a view of the snapshots that audits the use of data keys with this context. */
   public CommittedSnapshots on(KeyWork work) {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
@@ -89,7 +88,7 @@ public final class CommittedSnapshots implements NamedFiles {
       throws StoreException, KmsException {
     try {
       Manifest claims = claims(snapshot);
-      // The other agent has the data key already.
+      // Confirm the key on each pull, because the other agent already has the data key.
       keys.confirm(claims.wrappedKey(), EncryptionContext.of(claims));
       Optional<SegmentReceipt> receipt = claims.segment(segment);
       if (receipt.isEmpty()) {
@@ -245,7 +244,7 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /** Asks the store, not the cache. */
+  /** Whether the snapshot is committed. Asks the store, not the manifest cache. */
   public boolean exists(SnapshotId snapshot) throws StoreException {
     return store.isCommitted(snapshot);
   }
@@ -288,8 +287,10 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Unwraps the snapshot's data key in the key service, and verifies the manifest with it. Uses no
-   * cache. The caller must close the result.
-   */
+   * cache. The caller must close the result. 
+ * @throws StoreException with {@code SOURCE_GONE}, {@code SOURCE_CORRUPT} or {@code NEEDS_UPGRADE} if the manifest is missing, damaged or too new
+ * @throws KmsException as {@link KeyWrapper#unwrap} does
+ */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
     return OpenedSnapshot.of(read(snapshot), keys.uncached());
   }

@@ -41,7 +41,7 @@ final class KeptBlocks implements LocalBlocks, AutoCloseable {
     this.sealed = new byte[blocks.geometry().blockSizeBytes()];
   }
 
-  /** The length of all its frames. */
+  /** The total length of the frames that the interrupted attempt has written. */
   long frameBytes() {
     return Arrays.stream(blocks.numbers()).mapToLong(head::frameLength).sum();
   }
@@ -59,7 +59,7 @@ final class KeptBlocks implements LocalBlocks, AutoCloseable {
     return wanted.blocks().and(noted);
   }
 
-  /** The frame is at its final position, or still waits for the frames before it. */
+  /** Looks for the frame at its final position, and then at the temporary position of a frame that arrived out of order. */
   @Override
   public int readFrame(int segment, int block, byte[] into) {
     int[] numbers = blocks.numbers();

@@ -14,10 +14,10 @@ import java.util.function.Function;
  * cached manifest is correct, unless its snapshot was deleted. Safe for use by many threads.
  */
 public final class ManifestCache {
-  /** The largest disk has 32,768 segments. Each needs about 450 bytes. */
+  /** The cache's capacity, in segments. The largest disk has 32,768 segments. Each needs about 450 bytes. */
   private static final int MAX_SEGMENTS = 40_000;
 
-  /** Only a manifest that was verified has its hashes. */
+  /** A cached manifest. The hashes are present only if it was verified. */
   record Entry(Manifest manifest, Optional<DiskHashes> hashes) {}
 
   private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
@@ -26,7 +26,7 @@ public final class ManifestCache {
   public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
     return Caffeine.newBuilder()
         .executor(Runnable::run)
-        // Otherwise, the much used manifest of a finished copy could keep a new one out.
+        // Without expiry, the popular manifest of a finished copy could keep a new one out.
         .expireAfterAccess(Duration.ofMinutes(1))
         .maximumWeight(MAX_SEGMENTS)
         .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());

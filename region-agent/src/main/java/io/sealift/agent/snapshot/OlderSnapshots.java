@@ -9,9 +9,9 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import java.util.Optional;
 
-/** Opens snapshots of this region as older versions. Safe for use by many threads. */
+/** Opens snapshots of this region as delta bases: the older versions that a transfer reuses. Safe for use by many threads. */
 public record OlderSnapshots(CommittedSnapshots snapshots) {
-  /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
+  /** Returns a view of the snapshots that audits the use of data keys with this context. */
   public OlderSnapshots on(KeyWork work) {
     return new OlderSnapshots(snapshots.on(work));
   }
@@ -25,8 +25,9 @@ public record OlderSnapshots(CommittedSnapshots snapshots) {
   }
 
   /**
-   * Returns the secret for the keys of patches against this snapshot. A source that has only its
-   * fingerprints gets told the secret, so that one opens no other patch.
+   * Returns the secret for the keys of patches against this snapshot. Each kind of patch has a separate secret, because the secret of a fingerprint exchange is sent to the source and must not open shared patches.
+ * @throws StoreException with {@code SOURCE_GONE} or {@code SOURCE_CORRUPT} if the snapshot is deleted or damaged
+ * @throws KmsException if its data key cannot be unwrapped
    */
   public byte[] secret(SnapshotId base, PatchKind kind) throws StoreException, KmsException {
     return snapshots.hashes(base).secret(kind == PatchKind.SHARED ? "patch" : "survey");

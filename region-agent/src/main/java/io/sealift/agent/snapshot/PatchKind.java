@@ -2,8 +2,8 @@ package io.sealift.agent.snapshot;
 
 /** What a source knows of the older version that a patch is for. */
 public enum PatchKind {
-  /** The source has that version. All sites with the version get the same patch. */
+  /** The source has the older version too. All sites with the version get the same patch. */
   SHARED,
-  /** The source uses the prints that one site has sent. Only that site gets the patch. */
+  /** The source uses the page fingerprints that one site has sent. Only that site gets the patch. */
   SURVEYED
 }

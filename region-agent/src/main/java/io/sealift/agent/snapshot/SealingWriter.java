@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * file after an interruption.
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
-  /** A power cut loses what was received in this time. A segment on a fast link takes less. */
+  /** The interval between syncs of the file. A power cut loses at most the data that was received in this time. A segment on a fast link takes less. */
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final BlockHashes hashes;
@@ -159,7 +159,9 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return headLength + (long) index * blockBytes;
   }
 
-  /** Writes the file's head and padding after all blocks. The caller then completes the file. */
+  /** Writes the file's head and padding after all blocks. The caller then completes the file. 
+ * @throws StoreException with {@code NO_SPACE} if the disk is full
+ */
   public SegmentReceipt finish(AttemptId attempt) throws StoreException {
     SegmentSealer.Ends ends = sealer.finish(attempt);
     file.write(ByteBuffer.wrap(ends.padding()), end);

@@ -115,7 +115,8 @@ public final class StoredDisk implements Disk {
   }
 
   /**
-   * Reads a block that holds data. Fails with {@code SOURCE_CORRUPT} unless it matches its hash.
+   * Reads a block that holds data. 
+ * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */
   public void check(int segment, int block, CheckedBlock buffer) throws FailureException {
     if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {

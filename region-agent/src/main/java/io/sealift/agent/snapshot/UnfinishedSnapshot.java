@@ -51,7 +51,9 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return dataKey;
   }
 
-  /** Creates the file of one attempt at a segment, and waits until there is room for it. */
+  /** Creates the file of one attempt at a segment, and waits until there is room for it. 
+ * @throws FailureException as {@link SegmentStore#create} and {@link AttemptFile#reserve} do
+ */
   public AttemptFile create(int segment, AttemptId attempt, StopSignal stop)
       throws FailureException {
     SnapshotGeometry geometry = content.geometry();
@@ -105,7 +107,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
           KeptBlocks kept = new KeptBlocks(file, dataKey, content, blocks)) {
         writer.received().accumulateAndGet(ownBytes + kept.receivedBytes(), Math::max);
         twice = store.spare().allowTwice(kept.frameBytes());
-        // On a disk that is this full, the blocks cross again.
+        // If the disk cannot hold the blocks twice, drop them: they are transferred again.
         if (twice.isPresent()) {
           receiver.take(kept);
           writer.flush();
@@ -120,7 +122,9 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     }
   }
 
-  /** Returns the head of a complete file, after it was proven authentic. */
+  /** Returns the head of a complete file, after it was proven authentic. 
+ * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or was altered
+ */
   public SegmentHead head(SegmentFileName name) throws StoreException {
     try (StoredSegment segment =
         StoredSegment.open(store.open(id, name), dataKey, content, id, name.segment())) {

@@ -13,12 +13,14 @@ import io.sealift.protocol.message.PreparedSnapshot;
 
 /** The snapshots that are being written to one region's store. Safe for use by many threads. */
 public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {
-  /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
+  /** Returns a view of the snapshots that audits the use of data keys with this context. */
   public UnfinishedSnapshots on(KeyWork work) {
     return new UnfinishedSnapshots(region, store, keys.on(work));
   }
 
-  /** Unwraps the data key of a snapshot. The caller must close the result. */
+  /** Unwraps the data key of a snapshot. The caller must close the result. 
+ * @throws KmsException as {@link KeyWrapper#unwrap} does
+ */
   public UnfinishedSnapshot open(PreparedSnapshot prepared, SnapshotGeometry geometry)
       throws KmsException {
     SnapshotId id = prepared.snapshotId();

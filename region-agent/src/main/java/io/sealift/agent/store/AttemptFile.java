@@ -12,11 +12,14 @@ public interface AttemptFile extends AutoCloseable {
   /**
    * Waits for scratch space, if the store needs any. Call it before the first write.
    *
-   * @param stop is checked meanwhile, and during a long {@link #complete}
-   */
+   * @param stop is checked meanwhile, and during a long {@link #complete} 
+ * @throws FailureException if no scratch space becomes available, or {@code stop} ends the wait
+ */
   default void reserve(long maxBytes, StopSignal stop) throws FailureException {}
 
-  /** Writes all remaining bytes of the buffer at this position. */
+  /** Writes all remaining bytes of the buffer at this position. 
+ * @throws StoreException with {@code NO_SPACE} if the disk is full, or {@code STORE_UNAVAILABLE} if it is read-only
+ */
   void write(ByteBuffer bytes, long position) throws StoreException;
 
   /** Fills the buffer with bytes that were written at this position. */
@@ -30,8 +33,9 @@ public interface AttemptFile extends AutoCloseable {
 
   /**
    * Makes the file durable, and then visible. Nothing may be written afterwards. If this fails, the
-   * attempt must not report the file.
-   */
+   * attempt must not report the file. 
+ * @throws StoreException with {@code NO_SPACE} if the store is full, {@code STORE_UNAVAILABLE} in an outage, or {@code STORE_FAILED} if the snapshot was deleted meanwhile
+ */
   void complete() throws StoreException;
 
   /** Deletes the file, unless it became visible. */

@@ -6,7 +6,9 @@ import java.util.Set;
 
 /** Tells a sweep which files belong to a committed snapshot. */
 public interface NamedFiles {
-  /** Returns the files that the manifest names. */
+  /** Returns the files that the manifest names. 
+ * @throws StoreException with {@code STORE_FAILED} if the manifest cannot be parsed
+ */
   Set<SegmentFileName> in(byte[] manifest) throws StoreException;
 
   /** Whether the snapshot's manifest is authentic and complete. */

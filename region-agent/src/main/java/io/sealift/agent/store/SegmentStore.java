@@ -24,7 +24,7 @@ import java.util.function.ObjIntConsumer;
  *   <li>The first manifest of a snapshot stays.
  * </ul>
  *
- * Several agents may use one store at the same time. Safe for use by many threads.
+ * Any method that throws {@link StoreException} may use {@code STORE_UNAVAILABLE} for an outage, {@code NO_SPACE} for a full store, and {@code STORE_FAILED} for other I/O errors. Several agents may use one store at the same time. Safe for use by many threads.
  */
 public interface SegmentStore {
   /**
@@ -33,7 +33,8 @@ public interface SegmentStore {
    */
   boolean isMounted() throws StoreException;
 
-  /** Fails if something else hides the store. Any answer about its files would then be wrong. */
+  /** Checks that the store is still mounted. Otherwise any answer about its files would be wrong.
+ * @throws StoreException if it is not: with {@code STORE_FAILED} for a directory, and {@code STORE_UNAVAILABLE} for a bucket */
   default void requireMounted() throws StoreException {
     if (!isMounted()) {
       throw new StoreException(
@@ -75,7 +76,9 @@ public interface SegmentStore {
    */
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
-  /** Tries a write, unless writes have timeouts. Hangs if the store does. */
+  /** Tries a write, unless writes have timeouts. Hangs if the store does. 
+ * @throws StoreException with {@code STALLED} if the write fails for another reason than a full disk
+ */
   default void requireWrites() throws StoreException {}
 
   /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
@@ -83,7 +86,7 @@ public interface SegmentStore {
 
   StoreSpace space() throws StoreException;
 
-  /** The patches, and the files of unreported attempts. They go with their snapshots. */
+  /** The transfer cache, with patches and the files of unreported attempts. These files are deleted with their snapshots. */
   SpareFiles spare();
 
   /** Lists all snapshots, committed or not. */
@@ -93,22 +96,23 @@ public interface SegmentStore {
   void prepare(SnapshotId snapshot) throws StoreException;
 
   /**
-   * Starts a file for one attempt at one segment of a prepared snapshot. Its bytes are also among
-   * the {@link #spare} files, so that a later attempt can use them.
-   */
+   * Starts a file for one attempt at one segment of a prepared snapshot. Its bytes are also in the {@linkplain #spare transfer cache}, so that a later attempt can use them. 
+ * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was deleted
+ */
   AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt) throws StoreException;
 
-  /** Opens a file. Fails with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
+  /** Opens a segment file.
+ * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
 
-  /** The same, for a caller that reads this range first. The file should contain it. */
+  /** Opens a segment file for a caller that reads this range first. The file should contain it. */
   default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
       throws StoreException {
     return open(snapshot, file);
   }
 
   /**
-   * The same, for one of the parts that another region pulls. The bytes may come from a buffer, so
+   * Opens a segment file for one of the parts that another region pulls. The bytes may come from a buffer, so
    * they prove nothing about the store.
    *
    * @param fileBytes the expected length of the whole file
@@ -126,18 +130,19 @@ public interface SegmentStore {
    * Commits a prepared snapshot. The whole manifest becomes visible at once, and is durable.
    *
    * @return the manifest in effect: this one, or an earlier one if the snapshot was already
-   *     committed
-   */
+   *     committed 
+ * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was deleted
+ */
   byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException;
 
-  /** Empty if the snapshot is not committed. */
+  /** Reads the snapshot's manifest file. Empty if the snapshot is not committed. */
   Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException;
 
   boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
   /**
-   * Fails if the snapshot has a manifest. Only a journal that went back in time asks for more work
-   * on it.
+   * Checks that the snapshot is not committed. Only a journal that was rolled back requests more work on a committed one.
+ * @throws StoreException with {@code STORE_FAILED} if the snapshot has a manifest
    */
   default void requireUnfinished(SnapshotId snapshot) throws StoreException {
     if (isCommitted(snapshot)) {

@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that only save traffic: patches, and the files of interrupted attempts. They are on the
- * agent's disk, also if its store is a bucket. Any agent may delete any of them at any time, so
- * they give way to all other data. No backup or scrub needs them. Safe for use by many threads.
+ * An LRU cache of files that only save traffic: patches, and the files of interrupted attempts. They are on the
+ * agent's disk, also if its store is a bucket. Any agent may delete any of them at any time, so they are evicted when other data needs the space. No backup or scrub needs them. Safe for use by many threads.
  *
  * <pre>
  * spare/part.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;attemptId&gt;
@@ -35,18 +34,17 @@ import org.slf4j.LoggerFactory;
 public final class SpareFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(SpareFiles.class);
 
-  /** Patches take at most this part of the disk, and never more than stays free beside them. */
+  /** Patches take at most a tenth of the disk, and never more than stays free beside them. */
   private static final int DISK_PARTS = 10;
 
   /** A writer that is about to reach the reserve gets this much room: two usual segments. */
   private static final long WRITER_BYTES = 128L << 20;
 
-  /** No quota counts the files of interrupted uploads, so a user must not leave many of them. */
+  /** The most partial segment files that are kept. No quota counts the files of interrupted uploads, so a user must not leave many of them. */
   private static final int MAX_PARTS = 64;
 
   /**
-   * Another agent may have finished the segment, and a killed one leaves half a patch. And a source
-   * never hears that a site has deleted the older version of its own patch.
+   * The age at which possibly orphaned files are deleted: partial segments, half-written patches, and patches for one site, which may have deleted its delta base.
    */
   private static final Duration UNFINISHED_AGE = Duration.ofDays(7);
 
@@ -72,7 +70,7 @@ public final class SpareFiles {
   /** The bytes of kept files that attempts are taking over. They exist twice for a moment. */
   private final AtomicLong doubled = new AtomicLong();
 
-  /** Creates nothing yet, because a store may be read-only. */
+  /** Does not create the cache's directory yet, because a store may be read-only. */
   public SpareFiles(Path root, DiskReserve disk) {
     this.directory = root.resolve("spare");
     this.disk = disk;
@@ -156,7 +154,7 @@ public final class SpareFiles {
   public void giveWay(long bytes) {
     long lacking = bytes - freeBytes();
     List<Entry> all = lacking > 0 ? entries("") : List.of();
-    // A request that can never fit must not cost all patches.
+    // Evict only if that frees enough space. Otherwise all patches would be lost for nothing.
     if (lacking <= sum(all)) {
       deleteOldest(all, lacking);
     }
@@ -167,7 +165,7 @@ public final class SpareFiles {
    */
   public void requireRoom() throws IOException {
     if (freeBytes() < WRITER_BYTES) {
-      // Parts are left for later, because on a small disk a copy would lose its own progress.
+      // Evict patches before partial segments, or a copy on a small disk would lose its progress.
       deleteOldest(entries(PATCH), WRITER_BYTES - freeBytes());
       if (disk.allFreeBytes() + doubled.get() <= disk.reserveBytes()) {
         giveWay(1);
@@ -178,7 +176,7 @@ public final class SpareFiles {
 
   /**
    * Lets writers use the reserve while an attempt takes over a kept file, because a copy that fits
-   * must not fail by an interruption. The result ends that. Empty if even the reserve is too small.
+   * must not fail by an interruption. Returns the action that ends this allowance. Empty if even the reserve is too small.
    */
   public Optional<Runnable> allowTwice(long bytes) throws IOException {
     if (disk.allFreeBytes() < doubled.get() + bytes) {
@@ -227,8 +225,7 @@ public final class SpareFiles {
   }
 
   /**
-   * With those that are being written. The files of attempts become images, so the limit is not for
-   * them.
+   * Lists the files that count against the size limit: patches, including unfinished ones. Partial segments do not count, because they become images.
    */
   private List<Entry> patches() {
     return entries("").stream().filter(file -> !file.name().startsWith(PART)).toList();

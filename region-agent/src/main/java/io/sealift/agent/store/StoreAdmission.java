@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows whether the coordinators have accepted this agent's store for its region. Safe for use by
+ * Tracks whether the coordinators have accepted this agent's store for its region. Safe for use by
  * many threads.
  */
 public final class StoreAdmission {

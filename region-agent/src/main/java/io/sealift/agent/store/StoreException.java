@@ -43,7 +43,7 @@ public final class StoreException extends FailureException {
     return of(what, "the region's store", cause);
   }
 
-  /** For an error outside the store. A message about a full disk names this place. */
+  /** Creates the exception for an I/O error outside the store. A message about a full disk names this place. */
   public static StoreException of(String what, String place, IOException cause) {
     Optional<WriteRefusal> refusal = WriteRefusal.ofDisk(cause);
     if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
@@ -94,8 +94,8 @@ public final class StoreException extends FailureException {
     return !code().isOutage() && getCause() instanceof IOException cause && isDiskError(cause);
   }
 
-  // The JDK has no exception types for these. Errors of a network or of this process are not
-  // among them.
+  // Matches the message, because the JDK has no exception types for disk errors. Errors of a
+// network or of this process do not match.
   private static boolean isDiskError(IOException cause) {
     String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
     return DISK_ERRORS.stream().anyMatch(message::contains);
@@ -133,7 +133,7 @@ public final class StoreException extends FailureException {
     }
   }
 
-  /** Also keeps the thread interrupted. */
+  /** Converts an interrupt into {@code AGENT_STOPPING}, and restores the thread's interrupt flag. */
   public static StoreException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new StoreException(FailureCode.AGENT_STOPPING, "the agent stops", cause);

@@ -22,7 +22,7 @@ public final class StoreLayout {
   public static final String SNAPSHOTS = "snapshots";
   public static final String MANIFEST = "manifest.json";
 
-  /** Follows the name of a segment file until it is durable. */
+  /** The suffix of a segment file until it is durable. */
   public static final String PART = ".part";
 
   public static final int MAX_MANIFEST_BYTES = 32 << 20;
@@ -44,7 +44,7 @@ public final class StoreLayout {
 
   /** Empty unless this is the name of a snapshot's folder. */
   public static Optional<SnapshotId> snapshot(String name) {
-    return Optional.of(name).filter(SNAPSHOT.asMatchPredicate()).map(SnapshotId::new);
+    return SNAPSHOT.matcher(name).matches() ? Optional.of(new SnapshotId(name)) : Optional.empty();
   }
 
   /** Empty unless this is the name of a complete segment file. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directory or bucket of a region's store. Its text names it for operators. Safe for use by
+ * The directory or bucket of a region's store. {@code toString} names it for operators. Safe for use by
  * many threads.
  */
 public interface StoreLocation extends AutoCloseable {
@@ -26,7 +26,9 @@ public interface StoreLocation extends AutoCloseable {
    */
   boolean fallBackToReading() throws StoreException;
 
-  /** Returns the store that is here now. Empty if there is none. Creates nothing. */
+  /** Returns the store that is here now. Empty if there is none. Creates nothing. 
+ * @throws StoreException with {@code STORE_FAILED} if {@code store.json} is damaged or has an unsupported format
+ */
   default Optional<StoreIdentity> identity() throws StoreException {
     return StoreMarker.find(this);
   }
@@ -34,7 +36,7 @@ public interface StoreLocation extends AutoCloseable {
   /** Whether there are no snapshots. Creates nothing. */
   boolean isEmpty() throws StoreException;
 
-  /** Present for a bucket whose conditional writes work. The first call tests them. */
+  /** Returns the store's shared files, if it is a bucket with working conditional writes. The first call tests them. */
   Optional<SharedFiles> sharedFiles() throws StoreException;
 
   /** Opens the store. Its writes leave {@code reserveBytes} free on the local disk. */
@@ -55,7 +57,7 @@ public interface StoreLocation extends AutoCloseable {
   /** Replaces the marker's file in one step. Several agents may do this at once. */
   void replaceMarker(byte[] content) throws StoreException;
 
-  /** Also ends the use of the opened store. */
+  /** Releases the location's resources. A store that was opened from it must not be used afterwards. */
   @Override
   void close();
 }

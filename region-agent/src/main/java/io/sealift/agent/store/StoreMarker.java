@@ -67,7 +67,9 @@ public final class StoreMarker {
     return marker;
   }
 
-  /** Refuses the store of another region. Writes nothing. */
+  /** Refuses the store of another region. Writes nothing. 
+ * @throws StoreException with {@code STORE_FAILED} if the marker names another region, or is damaged
+ */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
       throws StoreException {
     Optional<StoreMarker> marker = read(location);
@@ -91,8 +93,9 @@ public final class StoreMarker {
 
   /**
    * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
-   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones.
-   */
+   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones. 
+ * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
+ */
   public static void requireCurrentFormat(StoreLocation location) throws StoreException {
     if (read(location).isPresent()) {
       return;

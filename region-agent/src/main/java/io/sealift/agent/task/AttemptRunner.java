@@ -34,8 +34,9 @@ public record AttemptRunner(
    * Works on the task, and returns when the result, good or bad, is durably reported.
    *
    * @param trace the attempt's span
-   * @param freeSlot called by another thread if the attempt hangs
-   */
+   * @param freeSlot called by another thread if the attempt hangs 
+ * @throws ReportFailedException if Kafka did not acknowledge the result
+ */
   public void run(TaskMessage given, TraceParent trace, Runnable freeSlot)
       throws ReportFailedException {
     TaskMessage task =

@@ -63,7 +63,7 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
         receipts.add(head.receipt(name.attempt()));
         segments.add(DiskHashes.Segment.of(head.hashes()));
       }
-      // Only this proves an import, and that the source of a copy has left out no segment.
+      // Only this digest check verifies an import, and detects a segment that a source left out.
       DiskHashes hashes = new DiskHashes(commit.plan().geometry(), segments);
       hashes.require(commit.plan().digest());
       return ManifestCodec.encode(
@@ -125,7 +125,7 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
           FailureCode.INTERNAL,
           "snapshot %s is committed already, with other segments".formatted(snapshot));
     }
-    // A newer agent of this region may have been faster.
+    // If an agent of a newer release committed first, unknown fields may name files: delete none.
     if (Arrays.equals(inEffect, manifest) || !found.hasUnknownFields()) {
       unfinished.store().retain(snapshot, named);
     }

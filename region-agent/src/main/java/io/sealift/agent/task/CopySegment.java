@@ -126,7 +126,7 @@ public record CopySegment(
       SegmentReceipt receipt = inTurn(new Work(context, task, source, target, file, timer), pull);
       context.check();
       file.complete();
-      // If the report is lost, the next attempt finds all blocks in the spare file.
+      // If the report is lost, the next attempt finds all blocks in the transfer cache.
       context.afterReport(
           () ->
               unfinished.store().spare().deleteParts(task.snapshot().snapshotId(), task.segment()));
@@ -148,8 +148,8 @@ public record CopySegment(
   private SegmentReceipt inTurn(Work work, SegmentPull pull) throws FailureException {
     TaskMessage.CopySegment task = work.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
-    // On a long link, attempts mostly wait, so the next one starts before this one has its last
-    // blocks. The work on a patch is limited by its pool.
+    // No slot is needed on a high-latency link, where attempts mostly wait and should overlap, or
+// for a patch, which the buffer pool limits.
     boolean hasTurn =
         !sources.links().isLong(work.source().snapshot().region())
             && !(task.base().isPresent() && task.patch().isPresent() && pull.prefersPatch());
@@ -180,7 +180,7 @@ public record CopySegment(
         && !work.target().wasInterrupted(work.task().segment(), context.attempt())) {
       pull.expectAllBlocks();
     }
-    // If the segment has not changed, its list is here already. A repair then asks the source only
+    // If the segment has not changed, its hashes are known here. A repair then asks the source only
     // for damaged blocks, so it also works if the source is damaged elsewhere.
     Optional<BlockHashes> known =
         older.hashes(work.task().segment()).filter(source.hashes()::contains);
@@ -221,7 +221,7 @@ public record CopySegment(
         .flatMap(reuse -> task.base().map(id -> new PulledPatch.Base(bases, id, older, reuse)));
   }
 
-  /** Returns how a hub stores the patch as one between its own two snapshots. */
+  /** For a hub, returns the factory that stores the received patch under the hub's own snapshot ids and key. */
   private Optional<PassedOnPatch.Opener> passedOn(Work work) {
     TaskMessage.CopySegment task = work.task();
     SpareFiles spare = unfinished.store().spare();

@@ -43,7 +43,7 @@ public record PrepareTarget(
       SnapshotPlan plan = task.snapshots().get(i);
       store.requireUnfinished(plan.snapshotId());
       if (plan.source().isPresent()) {
-        // So a refusal of the source's key is found now, and not by the first segment.
+        // Request the source's key now, so that a refusal fails the preflight and not a segment.
         String ticket = context.usable(task.grantTickets().get(i));
         grants.grant(plan.source().get(), ticket, context.trace(), context).close();
       }

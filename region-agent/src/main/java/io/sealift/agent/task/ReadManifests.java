@@ -134,7 +134,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
         throw e;
       }
       store.requireWorking(e);
-      return Optional.of(String.valueOf(e.getMessage())).filter(reason -> e.isDamage());
+      return e.isDamage() ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
     }
   }
 

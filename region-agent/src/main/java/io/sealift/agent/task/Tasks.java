@@ -19,7 +19,7 @@ public final class Tasks implements Task<TaskMessage> {
   /**
    * Adds a kind of task.
    *
-   * @param work creates the work of one attempt. Its uses of keys are recorded as given
+   * @param work creates the handler for one attempt, from the audit context for its use of keys
    */
   public <T extends TaskMessage> Tasks with(Class<T> kind, Function<KeyWork, Task<T>> work) {
     kinds.put(

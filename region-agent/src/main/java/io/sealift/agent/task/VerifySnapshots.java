@@ -58,13 +58,14 @@ public final class VerifySnapshots {
     this.rate = new RateLimiter(task.maxBytesPerSecond());
   }
 
-  /** Fails if the store is not mounted, or the key service does not answer. */
+  /** Checks the snapshots, and returns the problems that it found.
+ * @throws FailureException if the store is unmounted, unavailable or {@code STALLED}, with {@code KEY_SERVICE_UNAVAILABLE} if the key service does not answer, or if the attempt must stop */
   public SnapshotsVerified run() throws FailureException {
     for (SnapshotCheck check : task.snapshots()) {
       context.check();
       snapshot(check);
     }
-    // The next task starts at once, so this one waits for its last block.
+    // Wait out the rate limit for the last block, because the next task starts at once.
     rate.acquire(0, context);
     if (!problems.isEmpty()) {
       store.requireMounted();
@@ -145,7 +146,7 @@ public final class VerifySnapshots {
     problem(id, cause.isDamage(), place + cause.getMessage());
   }
 
-  /** Each snapshot has its own part of the report, so that none looks intact for lack of room. */
+  /** Records a problem. Each snapshot gets an equal share of the report's limit, so that one snapshot's problems cannot hide those of another. */
   private void problem(SnapshotId id, boolean isDamage, String reason) {
     int room = SnapshotsVerified.MAX_PROBLEMS / task.snapshots().size();
     long known = problems.stream().filter(problem -> problem.snapshotId().equals(id)).count();

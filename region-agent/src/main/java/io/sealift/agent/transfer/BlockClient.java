@@ -40,7 +40,7 @@ public final class BlockClient implements AutoCloseable {
    *
    * @param path from {@link BlockPath}
    * @param ranges 1 to {@link #MAX_RANGES}, in ascending order. They are requested together, so
-   *     that a long link does not idle between them
+   *     that a high-latency link does not idle between them
    */
   public record Pull(String path, List<ByteRange> ranges, String ticket) {
     /** This number of requests fits into a socket's buffer before the first answer is read. */
@@ -65,7 +65,7 @@ public final class BlockClient implements AutoCloseable {
   private final Counter userCopyBytes;
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
 
-  /** Where agents with several addresses have proved themselves. A failure ends the entry. */
+  /** For each agent with several addresses, the block port at the address where its certificate was verified. A failed pull removes the entry. */
   private final Cache<AgentRegistered, Dialer> proved =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
 
@@ -77,7 +77,10 @@ public final class BlockClient implements AutoCloseable {
     this.userCopyBytes = meters.counter(MetricNames.BYTES, "path", "user-copy");
   }
 
-  /** Requests parts of a file. Returns when the head of the first answer was read. */
+  /** Requests parts of a file. Returns when the head of the first answer was read. 
+ * @throws PatchPendingException if the requested patch does not exist yet
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, or the code of a signed refusal: {@code TICKET_REFUSED}, {@code SOURCE_GONE}, {@code SOURCE_CORRUPT}, {@code UNSUPPORTED}, {@code NEEDS_UPGRADE}, {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
+ */
   public SegmentBody pull(AgentRegistered source, Pull pull, StopSignal stop)
       throws FailureException {
     SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
@@ -121,15 +124,16 @@ public final class BlockClient implements AutoCloseable {
   /**
    * Finds the address at which the agent shows its certificate. Sends no request.
    *
-   * @param timeout for each answer in the handshake
-   */
+   * @param timeout for each answer in the handshake 
+ * @throws IOException if no address completes a TLS handshake with the agent's certificate
+ */
   public static <E extends Exception> Dialer findBlockPort(
       AgentRegistered agent, Duration timeout, Dialer.Wanted<E> wanted) throws IOException, E {
     AgentPorts ports = AgentPorts.of(agent);
     SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
     try (Dialed control =
         ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
-      // Ends TLS in order, so that the agent logs no failure.
+      // Shut TLS down cleanly, so that the agent logs no failure.
       control.socket().close();
       return ports.block(control.way(), agent.blockEndpoint().port());
     }
@@ -148,7 +152,7 @@ public final class BlockClient implements AutoCloseable {
       try {
         return exchange(kept, heads, stop, answer);
       } catch (FailureException e) {
-        // That the other side closed an idle connection says nothing about the source.
+        // If the server had only closed the idle connection, retry on a new one.
         if (!kept.wasStale()) {
           throw e;
         }

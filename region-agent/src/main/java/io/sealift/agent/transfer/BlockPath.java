@@ -17,15 +17,15 @@ public record BlockPath(Kind kind, SnapshotId snapshot, int segment, int block) 
   private static final Pattern FORM =
       Pattern.compile("/v1/([a-z-]+)/(s-[a-z0-9]{1,32})/(\\d{1,9})(?:/(\\d{1,9}))?");
 
-  /** The word in the path is the name in lower case, with hyphens. */
+  /** The kind of resource. In the path, it is the constant's name in lower case, with hyphens. */
   public enum Kind {
     /** The segment's file. */
     SEGMENTS,
     /** The segment's patch against the source's copy of the older version. */
     PATCHES,
-    /** The segment's patch against the prints that the site has sent. */
+    /** The segment's patch against the fingerprints that the site has sent. */
     SURVEYED_PATCHES,
-    /** One byte, unless the segment's head or the block is damaged. */
+    /** Asks the source to check the segment's head and one block. The response is one byte if both are intact. */
     CHECKS;
 
     private String word() {
@@ -42,7 +42,7 @@ public record BlockPath(Kind kind, SnapshotId snapshot, int segment, int block) 
     return of(Kind.CHECKS, snapshot, segment) + "/" + block;
   }
 
-  /** Empty for any other path. */
+  /** Parses a request's path. Empty if it is not a path of the block port. */
   public static Optional<BlockPath> parse(String path) {
     Matcher parts = FORM.matcher(path);
     if (!parts.matches()) {

@@ -6,10 +6,10 @@ import io.sealift.model.FailureException;
 
 /** The source has no patch for the segment yet, but will make one. The refusal is authentic. */
 public final class PatchPendingException extends FailureException {
-  /** The status of a source that is making the patch. */
+  /** The HTTP status of a source that is making the patch. */
   public static final int MAKING = 425;
 
-  /** The status of a source that needs the site's answers to a {@link Survey} first. */
+  /** The HTTP status of a source that needs the site's answers to a {@link Survey} first. */
   public static final int NEEDS_SURVEY = 428;
 
   private final int status;

@@ -58,7 +58,8 @@ public final class SegmentBody implements AutoCloseable {
   }
 
   /**
-   * Fills the buffer with bytes of one part. Fails if the part has too few bytes left, or if no
+   * Fills the buffer with bytes of one part. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the part has too few bytes left, or if no
    * byte arrives in time.
    */
   public void readFully(ByteBuffer target) throws FailureException {

@@ -43,21 +43,22 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   @FunctionalInterface
   public interface Call<T> {
     /**
-     * Must throw {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another agent or a later
+     * Calls the agent.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another agent or a later
      * attempt may succeed.
      */
     T with(AgentRegistered agent) throws FailureException;
   }
 
   /**
-   * Returns the first result that an agent of the region gives. After several rounds over all
-   * agents, throws the last failure.
+   * Returns the first result that an agent of the region gives. 
+ * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region has no live agent
    */
   public <T> T first(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
     return first(region, ThreadLocalRandom.current().nextLong(), stop, call);
   }
 
-  /** Calls with the same {@code order}, a random number, ask the same agent first. */
+  /** Like {@link #first(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code order}, a random number, ask the same agent first. */
   public <T> T first(RegionId region, long order, StopSignal stop, Call<T> call)
       throws FailureException {
     FailureException last =
@@ -102,7 +103,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     return agents.heardWithin(LIVE, region, clock.instant());
   }
 
-  /** Whether no live agent of the same region that can read its store has a smaller id. */
+  /** Whether this agent does the region's singleton work: no live agent with a readable store has a smaller id. */
   public boolean isFirst(AgentName agent) {
     return live(agent.region()).stream()
         .filter(other -> other.storeTotalBytes() > 0)

@@ -14,12 +14,12 @@ import java.util.Arrays;
  * reply = secret (32) ‖ SHA-256 of the question ‖ answer
  * </pre>
  *
- * @param secret of the older version, for the prints and for the patch's keys
- * @param questionHash of no bytes, if the site only asks for the question
+ * @param secret of the older version, for the fingerprints and for the patch's keys
+ * @param questionHash the hash of the answered question, or of an empty array if the site only asks for the question
  */
 @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
 public record SurveyReply(byte[] secret, byte[] questionHash, byte[] answer) {
-  /** The snapshot's id follows. */
+  /** The path prefix for replies, which is followed by the snapshot's id. */
   public static final String PATH = "/v1/surveys/";
 
   private static final int HASH_BYTES = 32;
@@ -31,7 +31,7 @@ public record SurveyReply(byte[] secret, byte[] questionHash, byte[] answer) {
     return new SurveyReply(secret, Hashes.newSha256().digest(question), answer);
   }
 
-  /** Whether this answers that question. Another attempt of the site may have been faster. */
+  /** Whether this reply is for the given question. It is stale if another attempt of the site has answered first. */
   public boolean answers(byte[] question) {
     return MessageDigest.isEqual(questionHash, Hashes.newSha256().digest(question));
   }
@@ -44,7 +44,9 @@ public record SurveyReply(byte[] secret, byte[] questionHash, byte[] answer) {
         .array();
   }
 
-  /** Reads the result of {@link #encode}. */
+  /** Reads the result of {@link #encode}. 
+ * @throws MessageFormatException if the body is too short for the secret and the hash
+ */
   public static SurveyReply decode(byte[] body) throws MessageFormatException {
     if (body.length < 2 * HASH_BYTES) {
       throw new MessageFormatException("the reply is too short");

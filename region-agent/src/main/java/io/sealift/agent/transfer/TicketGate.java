@@ -23,7 +23,9 @@ import java.util.function.UnaryOperator;
  */
 public record TicketGate(
     RegionId region, TicketVerifier tickets, AgentAuthenticator agents, AgentSigner signer) {
-  /** Returns the request's ticket, which must be of this kind and for this region. */
+  /** Returns the request's ticket, which must be of this kind and for this region. 
+ * @throws HttpRefusalException with 401 if the ticket is missing, invalid or for something else, or {@link NewerReleaseException#HTTP_STATUS} if it needs a newer release
+ */
   public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
       throws HttpRefusalException {
     try {
@@ -40,7 +42,9 @@ public record TicketGate(
     }
   }
 
-  /** Reads a JSON body. A ticket for a body allows only the one with this hash. */
+  /** Reads a JSON body. A ticket for a body allows only the one with this hash. 
+ * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link NewerReleaseException#HTTP_STATUS} if the body needs a newer release
+ */
   public static <T> T body(String sha256, byte[] body, Class<T> type) throws HttpRefusalException {
     if (!sha256.equals(Hashes.sha256Hex(body))) {
       throw new HttpRefusalException(401, "ticket is for something else");
@@ -85,7 +89,8 @@ public record TicketGate(
   }
 
   /**
-   * Returns the agent that signed the request. Fails unless it is an agent of the region that the
+   * Returns the agent that signed the request. 
+ * @throws HttpRefusalException with 401 unless the signer is an agent of the region that the
    * ticket is for.
    */
   public AgentRegistered caller(HttpServerRequest request, RegionId target)
@@ -120,6 +125,9 @@ public record TicketGate(
         .end(reason + "\n");
   }
 
+/** Returns the request's ticket as text, without verifying it.
+ * @throws HttpRefusalException with 401 if the request has no ticket
+ */
   public String text(HttpServerRequest request) throws HttpRefusalException {
     String authorization = header(request, "Authorization");
     if (!authorization.startsWith(SignedCall.TICKET_SCHEME)) {
@@ -129,8 +137,8 @@ public record TicketGate(
   }
 
   /**
-   * Returns the value of a header, or an empty text if there is none. Refuses a header that appears
-   * twice.
+   * Returns the value of a header, or an empty text if there is none. 
+ * @throws HttpRefusalException with 400 if the header appears twice
    */
   public static String header(HttpServerRequest request, String name) throws HttpRefusalException {
     List<String> values = request.headers().getAll(name);

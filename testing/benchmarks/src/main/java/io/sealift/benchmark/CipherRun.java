@@ -22,13 +22,13 @@ public final class CipherRun {
   private static final int BLOCK_BYTES = 512 << 10;
   private static final int BLOCKS_PER_GIB = (1 << 30) / BLOCK_BYTES;
 
-  /** The clock of the processor time is too coarse for one GiB of the native code. */
+  /** GiB per measurement. The CPU time clock is too coarse for one GiB of the native code. */
   private static final int MEASURED_GIB = 2;
 
   /**
    * Processor seconds per GiB of a whole process, with its compilers.
    *
-   * @param first to open the first GiB
+   * @param first the cost of decrypting the first GiB, before the JIT has warmed up
    */
   public record Costs(String label, double first, double open, double seal) {}
 
@@ -67,7 +67,7 @@ public final class CipherRun {
     return ratios;
   }
 
-  /** Opens first, so that sealing cannot warm up the code for it. */
+  /** Measures in the child process. Decryption comes first, so that encryption cannot warm up its code. */
   public static void main(String[] arguments) throws IOException {
     AeadEngine engine = AeadEngine.best();
     byte[] plain = new byte[BLOCK_BYTES];

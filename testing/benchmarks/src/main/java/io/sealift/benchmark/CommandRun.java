@@ -19,7 +19,7 @@ import java.util.Optional;
 /**
  * Measures imports and exports of one image, as a user runs them.
  *
- * @param floorParts were measured with this image
+ * @param floorParts the costs of the single data passes, measured with this image
  * @param memory present in a memory file system
  */
 record CommandRun(Rounds rounds, Path work, List<Outcome> floorParts, Optional<FirstTouch> memory) {

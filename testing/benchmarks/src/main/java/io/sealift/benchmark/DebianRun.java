@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 record DebianRun(Rounds rounds, Path disks, Path work, boolean inMemory) {
   private static final double MIB = 1 << 20;
 
-  /** The parts of the floors handle this much data, which is about as much as the disk has. */
+  /** Each data pass of the lower bounds is measured with this much data, which is about as much as the disk has. */
   private static final long FLOOR_BYTES = 512L << 20;
 
   private static final String TITLE = "the rebuilt Debian disk: ";

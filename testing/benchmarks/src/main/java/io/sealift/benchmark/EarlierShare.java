@@ -11,9 +11,9 @@ import java.util.List;
 enum EarlierShare {
   SLIGHTLY(1.7),
   ADDED(4.4),
-  /** Also under a new name, and over the slow link. */
+  /** The rebuilt Debian disk. The same value applies under a new name, and over the slow link. */
   REBUILT(4.7),
-  /** The page has no value for this row, so this is from a run with the same search. */
+  /** The source lacks the older version. The document had no value for this case, so it is from a run with the same algorithm. */
   PAGES_ONLY(4.73),
   EXT4(1.1),
   XFS(1.2),

@@ -67,7 +67,7 @@ record ImageRun(
     Files.deleteIfExists(image.file());
   }
 
-  /** On a disk, the disk decides the speed. With a small image, the fixed costs do. */
+  /** Goals apply only to large images in memory. Otherwise the disk or the fixed costs dominate the result. */
   private boolean hasGoals(TestImage image, long leastBytes) {
     return place == BenchOptions.Place.MEMORY && image.sizeBytes() >= leastBytes;
   }

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 record LargeVersionRun(Path disks, Path work, Consumer<String> progress) {
   static final long DATA_BYTES = 8L << 30;
 
-  /** One file, and both versions in two stores, with some reserve. */
+  /** Disk space for each scrambled copy: one file, and both versions in two stores, with some reserve. */
   private static final long SPACE_FOR_EACH_COPY = 2L << 30;
 
   private static final String TITLE = "a large rebuilt disk, in proportion to a small one";

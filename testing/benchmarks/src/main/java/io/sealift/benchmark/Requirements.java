@@ -6,12 +6,12 @@ import java.util.List;
 
 /** What Sealift must reach. */
 final class Requirements {
-  /** Processor time of a job with at least {@link #JOB_BYTES}, divided by its floor. */
+  /** Processor time of a job with at least {@link #JOB_BYTES}, divided by its lower bound. */
   static final double JOB_TO_FLOOR = 1.5;
 
   static final long JOB_BYTES = 4L << 30;
 
-  /** The same for an import or export, less the processor time of one with 1 MiB. */
+  /** CPU time of an import or export, less that of one with 1 MiB, divided by its lower bound. */
   static final double COMMAND_TO_FLOOR = 1.8;
 
   /** The goals for commands and scrubs hold for random images of at least this size. */
@@ -65,7 +65,7 @@ final class Requirements {
   /** Time of a copy to the first site over the slow link, divided by that of {@code rsync -z}. */
   static final double FIRST_SITE_TO_RSYNC = 1;
 
-  /** The same for a further site. */
+  /** Time of a copy to a further site, divided by that of {@code rsync -z}. */
   static final double FURTHER_SITE_TO_RSYNC = 0.8;
 
   /** Time of a copy to a further site, divided by that of {@code restic copy}. */
@@ -88,7 +88,7 @@ final class Requirements {
 
   private Requirements() {}
 
-  /** For versions of a Debian disk, over a link of 100 Mbit/s. */
+  /** The requirements for versions of a Debian disk, over a link of 100 Mbit/s. */
   static List<Requirement> versions() {
     return List.of(
         new Requirement.Sent(DebianVersion.OLDER.copiedBy(VersionRun.PRODUCT), FIRST_COPY_SHARE),

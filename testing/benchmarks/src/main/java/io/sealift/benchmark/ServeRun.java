@@ -100,7 +100,7 @@ record ServeRun(
     }
   }
 
-  /** Reports the reason if it cannot. */
+  /** Whether there is enough space and no tool is missing. Otherwise reports the group as skipped. */
   private boolean canRun(String title, Optional<String> missing, long bytes) {
     Optional<String> skipReason =
         parent.toFile().getUsableSpace() < BenchRun.SPACE_FACTOR * bytes

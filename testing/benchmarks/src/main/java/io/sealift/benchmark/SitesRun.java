@@ -84,7 +84,7 @@ record SitesRun(Rounds rounds, BenchCluster cluster, Path disks, Path work) {
     }
   }
 
-  /** Leaves the source without an agent until the cluster restarts. */
+  /** Compares the source agent's CPU time for six sites and for one. Leaves the source without an agent until the cluster restarts. */
   private Ratios sixSites(SourceImage next) throws InterruptedException {
     cluster.stopAgent(BenchCluster.SOURCE);
     RuleCopy copy = new RuleCopy(next);

@@ -72,7 +72,7 @@ record VersionRun(BenchOptions options, Rounds rounds, Consumer<String> progress
         }
       }
       if (version == DebianVersion.OLDER) {
-        // It stays in both regions, as the older version of the next ones.
+        // This image stays in both regions, as the older version of the next ones.
         SourceImage.importInto(cluster, image).copy(Optional.empty());
       }
     }

@@ -20,7 +20,8 @@ import java.util.Optional;
 
 /** A backup of the head office that was read to its end, and is neither damaged nor forged. */
 public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, BackupParts parts) {
-  /** Changes nothing. */
+  /** Reads, decrypts and verifies a backup file.
+ * @throws IOException if the file is damaged, needs another key, or contains only a key ring */
   public static OpenedBackup of(Path file, RecoveryKey key) throws IOException {
     SealedBackup sealed = SealedBackup.read(file);
     Optional<RegionId> region = sealed.label().region();
@@ -39,7 +40,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
     return new OpenedBackup(file, sealed, key, BackupParts.of(sealed, key));
   }
 
-  /** The signed time. A file's name may have any other. */
+  /** When the backup was made, by its signed label. The time in the file's name is not trusted. */
   public Instant at() {
     return sealed.label().at();
   }
@@ -48,7 +49,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
     return parts.parts().containsKey(part);
   }
 
-  /** Has no files if the backup lacks the part. */
+  /** Returns the files of a part, or no files if the backup lacks the part. */
   public BackupContents part(String name) {
     return parts.parts().getOrDefault(name, new BackupContents(Map.of()));
   }

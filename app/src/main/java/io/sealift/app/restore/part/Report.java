@@ -38,7 +38,8 @@ public final class Report {
     this.err = err;
   }
 
-  /** Does the work. If it fails, the other parts can still be done, unless the format is wrong. */
+  /** Restores one part, and records a failure so that the other parts can continue.
+ * @throws IOException if this release cannot read the data format, which ends the whole restore */
   public void attempt(String part, Work work) throws IOException, InterruptedException {
     try {
       work.run();

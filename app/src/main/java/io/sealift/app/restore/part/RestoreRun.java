@@ -10,9 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What the user has asked a restore for.
- *
+/** The inputs and the report of one restore.
  * @param replaceJournal whether an intact journal is replaced, too
  */
 public record RestoreRun(OpenedBackup chosen, boolean replaceJournal, Instant now, Report report) {

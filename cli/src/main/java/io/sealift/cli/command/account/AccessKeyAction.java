@@ -78,7 +78,7 @@ public abstract class AccessKeyAction extends ClientCommand {
             "  %s, %s%s"
                 .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
       }
-      // A thief can import a good build again, and its withdrawal would take the original along.
+      // Skip re-imports of an existing build, because withdrawing one would also withdraw the genuine original.
       Object[] builds =
           imported.stream()
               .filter(each -> each.repeats().isEmpty())
@@ -124,12 +124,12 @@ public abstract class AccessKeyAction extends ClientCommand {
                     "the account %s has no access key %s".formatted(accountId, accessKeyId)));
   }
 
-  /** Empty for all regions. After a deletion, it would be too late to ask. */
+  /** Returns the regions that the access key is limited to; empty means all. Call it before deleting the key. */
   final List<RegionId> scope(ApiClient client) throws IOException, InterruptedException {
     try {
       return listed(client).scope().map(AccessScopeJson::regions).orElse(List.of());
     } catch (RestFailure | CommandFailure e) {
-      // The action itself gets the better refusal.
+      // Ignore the error: the following request fails with a clearer message.
       return List.of();
     }
   }

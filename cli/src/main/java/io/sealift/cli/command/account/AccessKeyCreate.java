@@ -85,7 +85,7 @@ public final class AccessKeyCreate extends ClientCommand {
     sites().await();
   }
 
-  /** The API refuses an empty list, because a missing one means no limit. */
+  /** Omits an empty list from a request. The API rejects empty lists, and treats an absent one as no limit. */
   static <T> Optional<List<T>> unlessEmpty(List<T> items) {
     return items.isEmpty() ? Optional.empty() : Optional.of(items);
   }

@@ -63,11 +63,14 @@ public final class AccountList extends ClientCommand {
         key.description().orElse("-"));
   }
 
-  /** The cluster records one use in an hour. */
+  /** Formats an access key's last use, which the cluster records at most once an hour. */
   private static String lastUse(Instant at, Instant now) {
     return Duration.between(at, now).toHours() < 1 ? "last hour" : Amounts.age(at, now);
   }
 
+/** Lists all accounts, or only the given one.
+ * @throws CommandFailure with {@code NOT_FOUND} if the given account does not exist
+ */
   public static List<AccountJson> accounts(ApiClient client, Optional<String> accountId)
       throws IOException, InterruptedException, CommandFailure {
     List<AccountJson> accounts =

@@ -16,7 +16,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 
-/** Hands out a new access key as one line on standard output. All advice goes to the notes. */
+/** Prints a new access key as a login string on standard output, and the instructions on standard error. */
 final class NewLogin {
   /** A terminal cuts a pasted line at 4,095 characters, and base64 adds a third. */
   private static final int MAX_CERTIFICATE_BYTES = 2600;
@@ -40,10 +40,7 @@ final class NewLogin {
     return Map.of("login", login.text());
   }
 
-  /**
-   * Prefers the cluster's address for other machines. But only the caller knows the way through a
-   * proxy with a public certificate, or to a cluster that does not know its address.
-   */
+  /** Chooses the login's address. The address that the cluster advertises is preferred. The caller's endpoint is used if it has a public certificate (a proxy), or if the cluster advertises no external address. */
   static LoginString choose(NewAccessKey made, ClientSettings own, Notes notes) throws IOException {
     String address = own.endpoint().toString();
     if (made.login().isPresent()) {
@@ -66,10 +63,7 @@ final class NewLogin {
     return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
   }
 
-  /**
-   * The shell creates the file of {@code >ci.login} for all to read. A file with content keeps its
-   * mode, because it may be a log that others need.
-   */
+  /** Makes redirected output private, because the shell creates {@code >ci.login} world-readable. A non-empty file keeps its mode, since it may be a shared log. */
   static void protect(Path output, Notes notes) {
     try {
       if (!Files.isRegularFile(output)) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --kafka} of a new access key: the directory with all that its producer needs. */
+/** The option {@code --kafka DIR}: writes a new access key, its certificate and client settings for a Kafka producer. */
 final class ProducerFiles {
   @Option(
       names = "--kafka",
@@ -34,10 +34,7 @@ final class ProducerFiles {
     return directory != null;
   }
 
-  /**
-   * Returns the field of the request. Checks the directory first, because the secret comes only
-   * once.
-   */
+  /** Returns the request's {@code kafka} flag. Checks first that the directory is usable, because the coordinator returns the secret only once. */
   Optional<Boolean> request() throws IOException, CommandFailure {
     if (directory == null) {
       return Optional.empty();

@@ -10,7 +10,7 @@ import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
-/** {@code backup create}: does now what the coordinator would do soon. */
+/** {@code backup create}: triggers the automatic backups at once, and waits for them. */
 @Command(
     name = "create",
     description = {

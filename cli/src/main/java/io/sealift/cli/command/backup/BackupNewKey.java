@@ -16,7 +16,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code backup new-key}: draws a recovery key here, and gives the cluster its public half. */
+/** {@code backup new-key}: generates a recovery key locally, and sends its public key to the cluster. */
 @Command(
     name = "new-key",
     description = {
@@ -49,7 +49,7 @@ public final class BackupNewKey extends ClientCommand {
                 .keys()
                 .replacing(old.get(), key)
             : RecoveryKeys.of(key);
-    // First, because the request can succeed although its answer is lost.
+    // Print the key before sending it, because the request can succeed although its response is lost.
     printout.result(
         Map.of("recoveryKey", key.text(), "fingerprint", key.publicHalf().fingerprint()));
     printout.line(key.text());

@@ -8,7 +8,7 @@ import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.time.Instant;
 import java.util.List;
 
-/** Shows each machine's last backup, and where it would survive that machine. */
+/** Prints each machine's last backup, and the other machines that keep a copy of it. */
 public final class BackupTable {
   private static final int NAMED_PLACES = 3;
 

@@ -16,9 +16,7 @@ final class BackupWait {
 
   private BackupWait() {}
 
-  /**
-   * Returns the state when no requested backup runs, and the others have had some time to arrive.
-   */
+  /** Waits until no backup is running, then up to 30 seconds for the awaited machines' backups. Returns the final status. */
   static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
       throws IOException, InterruptedException {
     BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);

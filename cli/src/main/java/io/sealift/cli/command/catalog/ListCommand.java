@@ -50,7 +50,7 @@ public final class ListCommand extends ClientCommand {
 
   private <A, T> void print(Listing<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
-    // These lists begin with the account. The archive can be read only for one account.
+    // The first column of these lists is the account. The archive can be read for only one account at a time.
     boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
     boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
     Optional<AccountId> overseer = hasAccounts && !isArchive ? overseer(client) : Optional.empty();
@@ -58,7 +58,7 @@ public final class ListCommand extends ClientCommand {
     Map<String, String> query = filter.parameters();
     A answer = client.call(shown.route(), filter);
     if (answer instanceof JobsJson first && isArchive) {
-      // The archive refuses pages while other users read it. The pages so far must not be lost.
+      // The archive rejects requests while others read it, so retry for longer instead of losing the pages read so far.
       JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
       answer = shown.route().answer().cast(all);
     }
@@ -82,7 +82,7 @@ public final class ListCommand extends ClientCommand {
             .toList());
   }
 
-  /** The archive answers with short pages, also if the limit is higher. */
+  /** Fetches the remaining pages of archived jobs. The archive caps its page size regardless of the limit. */
   private static JobsJson withFurtherPages(ApiClient client, ListFilter filter, JobsJson first)
       throws IOException, InterruptedException {
     String limit = filter.parameters().get(LIMIT);

@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What a {@code list} command lists. Names come first, and whole ids last, so that usual rows fit
+ * Defines a {@code list} command: its API route, filters and columns. Names come first, and whole ids last, so that usual rows fit
  * into 80 columns.
  *
  * @param <A> the coordinator's answer
@@ -220,7 +220,7 @@ public record Listing<A, T>(
     return scrub.everySeconds() == 0 ? "off" : "every " + Amounts.duration(scrub.everySeconds());
   }
 
-  /** The image of a job. A repair says so, because it may have started by itself. */
+  /** Names a job's image. Repairs are marked, because the cluster may have started them without a user. */
   private static String subject(JobJson job) {
     return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");
   }

@@ -47,7 +47,7 @@ public final class ShowCommand extends ClientCommand {
     details.lines(Instant.now()).forEach(printout::line);
   }
 
-  /** A share comes first, so an administrator sees a shared image as any receiver does. */
+  /** Looks the object up as the caller first, and only then as its named owner. So an administrator sees a shared image as any recipient does. */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {
       return object.find(client, kind).answer();

@@ -175,7 +175,7 @@ public final class CopyCommand extends FollowingCommand {
         : "not checked: no agent answers there";
   }
 
-  /** A reason to wait may be long, so it gets a separate line. */
+  /** Describes when a planned target starts. Empty if it has a waiting reason, which is printed on a separate line. */
   private static String start(PlannedTarget target) {
     if (target.waitingReason().isPresent()) {
       return "";

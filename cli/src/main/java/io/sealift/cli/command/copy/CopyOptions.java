@@ -93,7 +93,7 @@ public final class CopyOptions {
     return name == null ? source.name() : name;
   }
 
-  /** Whether the user keeps the request's token. */
+  /** Whether the user has supplied an idempotency token with {@code --request-token}. */
   boolean hasToken() {
     return requestToken != null;
   }

@@ -116,7 +116,7 @@ public final class RequestSign extends Subcommand {
     return given;
   }
 
-  /** Returns the key for the record. */
+  /** Validates the request, and returns the key of its Kafka record. */
   private static String check(byte[] given) throws CommandFailure {
     try {
       Optional<CancelRequest> cancel = RequestOutline.cancelIn(given);

@@ -19,9 +19,7 @@ import picocli.CommandLine.Option;
 
 /** The options that say where an export writes, and in which format. Confined to one thread. */
 final class ExportOutput {
-  /**
-   * Extensions that promise a content which no export has, besides those of {@link ImageFormat}.
-   */
+  /** File extensions of formats that an export cannot write, in addition to those in {@link ImageFormat}. */
   private static final Set<String> FOREIGN =
       Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
 
@@ -61,7 +59,7 @@ final class ExportOutput {
     return force;
   }
 
-  /** Returns raw or qcow2. Refuses a name that promises something else. */
+  /** Returns the output format, raw or qcow2. Refuses a file extension that implies another format. */
   ImageFormat format() throws CommandFailure {
     if (format != null && !WRITTEN.contains(format)) {
       throw CommandFailure.usage("--format: must be raw or qcow2");
@@ -80,7 +78,7 @@ final class ExportOutput {
     return named.equals("qcow2") || "qcow2".equals(format) ? ImageFormat.QCOW2 : ImageFormat.RAW;
   }
 
-  /** With its dot, or empty. */
+  /** Returns the output file's extension including the dot, or an empty string. */
   private String extension() {
     String name = String.valueOf(path.getFileName());
     return name.matches("(?s).*\\.[A-Za-z]\\w*|.*\\.7z")
@@ -152,7 +150,7 @@ final class ExportOutput {
 
   private static void checkDirectory(Path file) throws CommandFailure {
     Path directory = Directories.of(file).normalize();
-    // A mistyped device would become a file in memory.
+    // A mistyped device name would create a regular file in /dev, which is backed by RAM.
     if (directory.startsWith("/dev") && !directory.startsWith("/dev/shm")) {
       throw CommandFailure.notFound("--output: no such block device: " + file);
     }

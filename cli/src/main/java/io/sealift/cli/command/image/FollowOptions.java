@@ -25,9 +25,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of {@code image follow} that describe an entry. */
+/** The options of {@code image follow} that make up a {@link FollowEntry}. */
 final class FollowOptions {
-  /** All platforms and systemd accept such a name. Older templates end in .v and their version. */
+  /** Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for older templates. */
   private static final String NAME =
       "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
 
@@ -143,7 +143,7 @@ final class FollowOptions {
     return RegionOption.parse("--region", Objects.requireNonNull(region));
   }
 
-  /** Checks the options, and calls nothing. Returns the name of the template. */
+  /** Validates the options locally, and returns the template's name. */
   String check(String image) throws CommandFailure {
     if (ImageName.parse(image).isEmpty() || ImageName.hasVersion(image)) {
       throw CommandFailure.usage("NAME: must be a name without a version, such as web");
@@ -162,7 +162,7 @@ final class FollowOptions {
     return chosen;
   }
 
-  /** Needs a region. */
+  /** Builds the follow entry from the options. The region must be set already. */
   FollowEntry entry(String image, Map<String, String> environment)
       throws CommandFailure, IOException {
     String chosen = check(image);
@@ -183,7 +183,7 @@ final class FollowOptions {
         trust());
   }
 
-  /** Reads the file now, so that a mistake changes no timer. */
+  /** Validates the trust file and returns its path, so that a bad file is refused before a timer changes. */
   private Optional<String> trust() throws IOException, CommandFailure {
     if (trust == null || trust.equals(TrustOption.NONE)) {
       return Optional.empty();
@@ -217,14 +217,14 @@ final class FollowOptions {
     return known;
   }
 
-  /** An empty value removes a setting. */
+  /** Merges {@code --set} into the saved settings. An empty value removes a setting. */
   private Map<String, String> settingsOver(Map<String, String> saved, String kind)
       throws IOException, CommandFailure {
     Map<String, String> all = new TreeMap<>(saved);
     all.putAll(settings);
     all.values().removeIf(String::isEmpty);
     String keys = settings.getOrDefault(SSH_KEYS, "");
-    // qm reads the keys from a file, for each version and in another directory.
+    // Save an absolute path, because qm reads the key file again for each version, from another directory.
     if (!keys.isEmpty() && kind.equals("proxmox")) {
       Path file = Path.of(keys).toAbsolutePath().normalize();
       if (!Files.isRegularFile(file)) {
@@ -243,14 +243,14 @@ final class FollowOptions {
         .or(() -> Optional.ofNullable(program).map(any -> FollowEntry.RUN));
   }
 
-  /** Whether an entry agrees with those of the options that name one. */
+  /** Whether an entry matches the platform, template name and region, as far as they were typed. */
   boolean match(FollowEntry entry) {
     return kind().orElse(entry.kind()).equals(entry.kind())
         && (name == null || name.equals(entry.name()))
         && (region == null || region.equals(entry.region().value()));
   }
 
-  /** Returns the arguments that choose an entry among those of its host, and one more option. */
+  /** Returns the arguments that identify an entry on this host, followed by {@code option}. */
   static Object[] naming(FollowEntry entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();
   }

@@ -43,10 +43,7 @@ record FollowedName(ApiClient client, String image) {
     return image.contains("/") ? Optional.empty() : NameLookup.find(client, image, 1);
   }
 
-  /**
-   * Waits if a new site has no version yet, and the latest is on its way. In all other cases, the
-   * pass names the problem.
-   */
+  /** Waits while the first version is being copied to a new site. Otherwise returns at once, and leaves any error to the follow pass. */
   void awaitFirstCopy(Sites sites, RegionId region, Platform platform, Notes notes)
       throws IOException, InterruptedException, CommandFailure {
     try {
@@ -56,10 +53,10 @@ record FollowedName(ApiClient client, String image) {
     } catch (IOException e) {
       return;
     }
-    // A mistake in the options must not show only after hours.
+    // Check the platform's options now, because the wait may take hours.
     platform.check();
     await(region, notes);
-    // The coordinator answers this when the site knows of its new image.
+    // A barrier: this request returns once the site's view includes the new image.
     var unused = client.call(RegionApi.LIST_SITES);
   }
 

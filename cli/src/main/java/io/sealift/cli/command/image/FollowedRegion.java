@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * The region of an entry, for one pass. It exports each version over the files of the last one, so
+ * Supplies one follow pass with the catalogue and the disks of its region. It exports each version over the files of the last one, so
  * that only the changes arrive. One thread uses it.
  */
 final class FollowedRegion implements FollowPass.Source {
@@ -61,7 +61,7 @@ final class FollowedRegion implements FollowPass.Source {
     return receivedBytes;
   }
 
-  /** Asks the site only once. */
+  /** Fetches the site's catalogue once, and caches the result or the failure. */
   @Override
   public SiteCatalog catalog() throws IOException, InterruptedException {
     if (catalog.isEmpty() && failure.isEmpty()) {
@@ -81,14 +81,11 @@ final class FollowedRegion implements FollowPass.Source {
     try {
       return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
     } catch (IOException e) {
-      return false; // The pass names the problem.
+      return false; // The follow pass reports this error.
     }
   }
 
-  /**
-   * Changes with each release, rollback and signature. Empty if the site names no version; the pass
-   * then says why.
-   */
+  /** Returns a fingerprint of the latest version, which changes with each release, rollback and signature. Empty if the site offers no version. */
   Optional<String> wanted() throws InterruptedException {
     try {
       SiteImage latest = catalog().find(cache.entry().image());
@@ -113,7 +110,7 @@ final class FollowedRegion implements FollowPass.Source {
   public List<NewTemplate.DiskSize> sizes(ImageJson image)
       throws IOException, InterruptedException, CommandFailure {
     List<NewTemplate.DiskSize> sizes = new ArrayList<>();
-    // Only the list of segments is checked against the digest.
+    // Take the sizes from the segment lists, because only those are verified against the digest.
     for (DiskDownload download : downloads(image)) {
       sizes.add(
           new NewTemplate.DiskSize(

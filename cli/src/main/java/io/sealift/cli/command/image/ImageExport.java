@@ -203,7 +203,7 @@ public final class ImageExport extends ClientCommand {
     DiskHashes hashes = download.hashes(silent);
     try (PartialDisk part =
         PartialDisk.open(file, hashes, download.layout(output.format(), silent))) {
-      // The export that had the file until now may have finished it.
+      // Check again: another export may have created the target before it released the lock.
       output.checkFile(target);
       resumable();
       try (ProgressDisplay display = progress()) {
@@ -226,7 +226,7 @@ public final class ImageExport extends ClientCommand {
   }
 
   private void publish(List<PartialDisk> parts) throws IOException, CommandFailure {
-    // A VM may have started meanwhile.
+    // Check again: a VM may have opened one of the files during the download.
     for (int n = 0; n < parts.size(); n++) {
       output.checkFile(output.file(n));
     }

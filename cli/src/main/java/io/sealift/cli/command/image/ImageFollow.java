@@ -40,7 +40,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code image follow}: makes a pass, and adds, lists and ends the timers that repeat it. */
+/** {@code image follow}: updates a template once, and manages the timers that repeat this. */
 @Command(
     name = "follow",
     description = {
@@ -119,7 +119,7 @@ public final class ImageFollow extends ClientCommand {
     }
   }
 
-  /** A command for a timer's entry changes only the options that it names. */
+  /** Returns the entry to follow. An existing timer keeps the options that were not typed. */
   private FollowEntry toFollow(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Optional<FollowEntry> saved =
@@ -146,7 +146,7 @@ public final class ImageFollow extends ClientCommand {
     return entry;
   }
 
-  /** A repeated command keeps the region of its timer. */
+  /** Builds an entry from the options. The region defaults to that of an existing timer. */
   private FollowEntry typed(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String name = options.check(image);
@@ -221,9 +221,7 @@ public final class ImageFollow extends ClientCommand {
                 entry.name(), entry.destination(), entry.image(), report.version().orElseThrow()));
   }
 
-  /**
-   * A refusal would leave a recovered host without a timer, although the next version will come.
-   */
+  /** Installs the timer although the region has lost the image, so the next version arrives. */
   private void installWithoutPass(ApiClient client, FollowEntry entry, HostPrograms programs)
       throws IOException, InterruptedException {
     install(client, entry, programs);
@@ -242,9 +240,7 @@ public final class ImageFollow extends ClientCommand {
             + FollowTimers.unit(entry));
   }
 
-  /**
-   * The same command with other options changes an entry, but another image must not replace it.
-   */
+  /** Refuses to replace a timer that follows another image, region or destination. */
   private static void requireFreeId(FollowEntry entry) throws IOException, CommandFailure {
     for (Saved saved : FollowTimers.all()) {
       FollowEntry old = saved.entry();
@@ -270,7 +266,7 @@ public final class ImageFollow extends ClientCommand {
         .toAbsolutePath();
   }
 
-  /** Beside the logins, because users and programs empty caches. */
+  /** Returns the file of {@link SeenDecisions}, outside the cache, which may be emptied. */
   private Path decisionsOf(FollowEntry entry) {
     return SavedContexts.directory(environment())
         .map(own -> own.resolve("follow"))

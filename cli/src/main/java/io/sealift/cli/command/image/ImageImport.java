@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
           + " build is refused. If the import stops, run the same command again to continue."
     })
 public final class ImageImport extends FollowingCommand {
-  /** Each question is a record in the journal, so a waiting client asks only once a second. */
+  /** The long poll between retries of an import request. Each retry writes a journal record, so it lasts a second. */
   private static final JobWait UNTIL_NEXT_QUESTION = new JobWait(Optional.of(1000));
 
   @Parameters(
@@ -138,9 +138,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  /**
-   * Checks, fetches, hashes, asks, and uploads. A second run does the same, and finds less to do.
-   */
+  /** Validates the request, fetches and hashes the file, creates the import, and uploads. A repeated run skips the work that is done. */
   private ImportResult importFile(ApiClient client, ImportInput origin, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
     // Reading the disks may take long, so bad options are refused first.
@@ -153,7 +151,7 @@ public final class ImageImport extends FollowingCommand {
             options.baseId(client, typed.region(), !check.unfinished().isEmpty(), this::note));
     if (origin.isCheckedDownload() && files.dataDisks().isEmpty()) {
       ImportRequest unread = request.withDigest(origin.rememberedDigest(request));
-      // A signature needs the bytes.
+      // Try to skip the download, unless a new signature is needed: signing requires hashing the file.
       if (signing.isEmpty() || signing.get().hasSigned(unread)) {
         ImportAnswer answer = ask(client, unread);
         if (answer.imageId().isPresent()) {
@@ -201,7 +199,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  /** Asks the coordinator. If another client is importing the same disks, it waits for that one. */
+  /** Sends the import request. Waits and retries while another client is importing the same disks. */
   private ImportAnswer ask(ApiClient client, ImportRequest request)
       throws IOException, InterruptedException {
     ApiClient patient = client.withTimeout(JobWatcher.START_TIMEOUT);
@@ -288,7 +286,7 @@ public final class ImageImport extends FollowingCommand {
         "Imported as %s: %ssent %s"
             .formatted(
                 version,
-                // The lines of the regions follow with another size: that of the data.
+                // Omit the disk size: the regions' lines follow, and show the smaller data size.
                 wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
                 Amounts.moved(upload.sentBytes(), elapsed)));
     if (image.version() == 1 && !answer.outcome().is(Outcome.FILLS)) {
@@ -325,7 +323,7 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  /** A script gets the bare id. */
+  /** Prints the image id, with a label only on a terminal. */
   private void printId(ImageId image) {
     printout.line((printsResultOnTerminal() ? "Image id: " : "") + image);
   }

@@ -155,7 +155,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
         : new Choice(site.region(), Optional.of(site.readable(name)));
   }
 
-  /** Refuses at once if the server could answer no request. */
+  /** Resolves the region and image through the coordinator, and fails early if nothing could be served. */
   private Choice choose(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
       String where = Regions.choose(client, Optional.ofNullable(region));
@@ -171,9 +171,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
     return new Choice(found.image().region().value(), Optional.of(found));
   }
 
-  /**
-   * The images are described again for each reader, so a digest in the name must hold each time.
-   */
+  /** Whether {@code other} may be served under the typed name. Each NBD client triggers a new lookup, so a pinned digest is checked each time. */
   private boolean covers(ImageJson named, ImageJson other) {
     boolean isPinned = ImageName.parse(String.valueOf(name)).flatMap(ImageName::digest).isPresent();
     return words(named).equals(words(other))
@@ -196,7 +194,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
         .toList();
   }
 
-  /** A signal interrupts this thread, which is the usual end of a server. */
+  /** Blocks until a signal interrupts this thread. Announces a package upgrade that needs a restart. */
   private void awaitStop(String serving) {
     try {
       String said = serving;

@@ -137,10 +137,7 @@ public final class ImageSign extends ClientCommand {
                         .formatted(name.name())));
   }
 
-  /**
-   * A thief may have imported the genuine bytes with other boot facts. So each fact is typed, or
-   * that of the latest version.
-   */
+  /** Requires each boot fact to match a typed option, or else the latest version. An attacker could have imported the genuine bytes with other boot facts. */
   private void requireKnownFacts(ApiClient client, ImageName name, Build build)
       throws IOException, InterruptedException, CommandFailure {
     Build latest = new Build(build.digest(), Optional.empty(), Optional.empty(), Optional.empty());

@@ -51,12 +51,12 @@ final class ImportInput implements AutoCloseable {
     return download.isPresent() && expected.isPresent();
   }
 
-  /** A local file without a checksum has no description. */
+  /** Describes the file's origin for the coordinator. Empty for a local file without a checksum. */
   Optional<ImportedFrom> describe(Optional<ImageFormat> format, List<DiskInput> dataDisks) {
     if (expected.isEmpty() && address().isEmpty()) {
       return Optional.empty();
     }
-    // These decide, beside its bytes, which disks the file gives.
+    // Record the options that change which disks the same file yields.
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
     if (!dataDisks.isEmpty()) {
@@ -66,7 +66,7 @@ final class ImportInput implements AutoCloseable {
     return Optional.of(new ImportedFrom(address(), expected.map(Checksum::toString), readAs));
   }
 
-  /** Where the file is, or will be after {@link #fetch}. For an export, it is the socket. */
+  /** Returns the file's local path, which a download has after {@link #fetch}, or the socket of an NBD export. */
   Path path() {
     if (file instanceof DiskInput.FromNbd export) {
       return export.address().socket();
@@ -132,15 +132,12 @@ final class ImportInput implements AutoCloseable {
     return "digest of " + request.importedFrom().orElseThrow();
   }
 
-  /**
-   * Handles the refusal of the file. Names a download by its URL. A command in the message keeps
-   * the path.
-   */
+  /** Rewrites the error about a rejected download to name its URL instead of the local path, and deletes an unverified download. */
   CommandFailure refused(CommandFailure failure) throws IOException {
     if (download.isPresent()
         && expected.isEmpty()
         && failure.getCause() instanceof ImageRefusedException) {
-      // It may have been damaged on its way, and the next run would use it again.
+      // Without a checksum, the download may be corrupt, and the next run would reuse it.
       download.get().delete();
     }
     return address()

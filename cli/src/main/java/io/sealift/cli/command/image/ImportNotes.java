@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** The lines that tell a user what the coordinator has decided about an import. */
 record ImportNotes(ImportAnswer answer, ImportRequest request, ProgramName program) {
-  /** As {@code web:7}. */
+  /** Returns the name with its version, such as {@code web:7}. */
   String version() {
     return answer.name() + answer.version().map(number -> ":" + number).orElse("");
   }
@@ -27,8 +27,7 @@ record ImportNotes(ImportAnswer answer, ImportRequest request, ProgramName progr
           "%s has this content, so the import fills that version in region %s, with its label, description and tags"
               .formatted(version(), request.region()));
     } else if (answer.outcome().is(Outcome.NEW_VERSION)) {
-      // Only the user knows whether it is this command's last run, or another job that still
-      // uploads.
+      // Only mention unfinished imports: the user must judge whether they are abandoned or still uploading.
       for (UnfinishedImport other : answer.unfinished()) {
         lines.add(
             "the import of %s:%d is unfinished, too; if nobody continues it: %s"

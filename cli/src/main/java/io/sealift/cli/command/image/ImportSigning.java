@@ -20,7 +20,7 @@ import java.util.Optional;
  * signature is printed before it is sent. One thread uses it.
  */
 final class ImportSigning {
-  /** Enough for as many CI jobs that import one name at the same moment. */
+  /** Limits signing attempts. Each concurrent import of the name can cost one attempt. */
   private static final int MOST_TRIES = 10;
 
   private final ApiClient client;
@@ -76,10 +76,7 @@ final class ImportSigning {
     }
   }
 
-  /**
-   * A head office must not collect signatures unnoticed, so only the number may change, and only
-   * upwards.
-   */
+  /** Checks the statement for a retry: only the version number may change, and only upwards. Otherwise a compromised head office could collect arbitrary signatures. */
   private ImageStatement after(ImageStatement refused, ImageStatement next) throws CommandFailure {
     String version = refused.name() + ":" + refused.version();
     if (next.version() <= refused.version()
@@ -123,7 +120,7 @@ final class ImportSigning {
             key.fingerprint());
   }
 
-  /** As {@code UEFI, x86_64, Debian}. */
+  /** Formats the boot facts, such as {@code UEFI, x86_64, Debian}. */
   static String facts(Build build) {
     return String.join(
         ", ",

@@ -71,7 +71,7 @@ final class MachineOptions {
         typed.platform().or(build::platform));
   }
 
-  /** Adds what the files say. The coordinator decides, and lets an option overrule an OVA. */
+  /** Adds the boot facts detected in the files to the request. Warns if {@code --boot-mode} overrides an OVA's firmware. */
   static ImportRequest withFindings(ImportRequest request, BootFindings found, Notes notes) {
     Optional<String> stated = found.ovaFirmware().map(Enum::name);
     if (stated.isPresent()
@@ -81,6 +81,6 @@ final class MachineOptions {
           "the OVA states %s, but --boot-mode sets %s"
               .formatted(stated.get(), request.bootMode().get()));
     }
-    return request.withFindings(Optional.of(found).filter(any -> !any.equals(BootFindings.NONE)));
+    return request.withFindings(found.equals(BootFindings.NONE) ? Optional.empty() : Optional.of(found));
   }
 }

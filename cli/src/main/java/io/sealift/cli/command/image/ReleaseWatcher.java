@@ -37,13 +37,13 @@ record ReleaseWatcher(
     Waits waits,
     ProgramName program) {
 
-  /** Far more versions than are imported while one is copied. */
+  /** How many recent versions to fetch; enough to include the watched one despite newer imports. */
   private static final int VERSIONS = 100;
 
   /**
    * Returns the version when it is released, or ready under a manual rule.
    *
-   * @throws CommandFailure if it will not get there by itself
+   * @throws CommandFailure if the version cannot be released without a user's action
    */
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
@@ -58,7 +58,7 @@ record ReleaseWatcher(
               .findFirst()
               .orElseThrow(() -> failure("was deleted"));
       if (isDone(named.rule(), version, reasons)) {
-        // Otherwise the last line would be above the remaining bars.
+        // Close the progress bars first, so that the final line appears below them.
         display.close();
         named.rule().ifPresent(this::nameLeftOut);
         notes.accept(end(named, version));

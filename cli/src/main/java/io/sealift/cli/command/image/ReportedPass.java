@@ -25,9 +25,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * One pass of {@code image follow}, with its result for the head office and for the next pass. One
- * thread uses it.
+/** Runs one pass of {@code image follow}, saves its result for the next pass, and reports it to the head office. Not thread-safe.
  *
  * @param byTimer false if a user has typed the command
  */
@@ -42,31 +40,30 @@ record ReportedPass(
     return HostName.read().orElse("unknown");
   }
 
-  /** Makes the pass, unless the timer still waits after a failure. */
+  /** Runs the pass, unless the timer is backing off after a failure. */
   HostReport run() throws IOException, InterruptedException, CommandFailure {
     Optional<LastPass> last = LastPass.in(cache.directory());
     Optional<String> wanted = region.wanted();
     Optional<Duration> wait =
-        last.filter(any -> byTimer).flatMap(pass -> pass.waitFor(wanted, Instant.now()));
+        byTimer ? last.flatMap(pass -> pass.waitFor(wanted, Instant.now())) : Optional.empty();
     if (wait.isPresent()) {
       return waiting(last.orElseThrow(), wait.get());
     }
     FollowPass pass =
         new FollowPass(cache, platform, last.flatMap(it -> it.report().version()), notes);
     try {
-      // The timer has another environment and limits. Its first pass shows that they suffice.
+      // Also check the platform in the timer's first pass, because systemd gives it another environment and limits.
       if (!byTimer || last.filter(LastPass::byTimer).isEmpty()) {
         platform.check();
       }
       pass.run(region, seen);
     } catch (OlderOfferException e) {
-      // The head office hears of it also without an earlier result, because it may be an attack.
+      // Always report an outdated offer, even in the first pass, because it may be a rollback attack.
       var unused =
           report(last, wanted, pass, Optional.of(ForeignText.of(CommandFailures.message(e))));
       throw withWayOut(e);
     } catch (IOException | CommandFailure e) {
-      // A first attempt that fails, for example by a typing error, leaves no host in the lists.
-      // Nor is a failed change of its options a failure of the timer.
+      // Do not report a failed first attempt (often a typo), which would register the host, or a failed attempt to change a timer's options.
       boolean hasTimer = FollowTimers.has(cache.entry());
       if (hasTimer
           ? FollowTimers.repeats(cache.entry())
@@ -98,7 +95,7 @@ record ReportedPass(
                 arguments));
   }
 
-  /** The last result is still true, so a failure stays one. */
+  /** During backoff, reports the last result again, and fails if that result was a failure. */
   private HostReport waiting(LastPass last, Duration wait)
       throws InterruptedException, CommandFailure {
     last.saveAndReport(cache.directory(), region.sites(), notes);

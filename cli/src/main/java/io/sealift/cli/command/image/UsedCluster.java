@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /** The cluster and the account of an import or an export, so that the user notices a wrong one. */
 record UsedCluster(URI endpoint, AccountId accountId) {
-  /** Asks the coordinator for the account, and notes one line. */
+  /** Fetches the caller's account, and prints it with the cluster's address. */
   static UsedCluster announce(ApiClient client, String source, Consumer<String> notes)
       throws IOException, InterruptedException {
     AccountId account =

@@ -16,7 +16,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** A change of a customer key's state. */
+/** The commands that enable, disable or rotate a user's key, or schedule or cancel its deletion. */
 @Command
 public final class KeyAction extends ClientCommand {
   /** The fields of {@code --json}. */
@@ -42,7 +42,7 @@ public final class KeyAction extends ClientCommand {
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
-    // Only the site can change its key ring. The journal keeps a withdrawal until the site returns.
+    // Only the site can change its key ring. If it is offline, a disabling or deletion stays pending in the journal.
     boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
         withdraws

@@ -123,10 +123,10 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
   }
 
-  /** Admits the sites first. Otherwise a stolen key would work until their proofs arrive. */
+  /** Confirms in two steps: first the sites, then all other rights. Otherwise a revoked key would work until the sites' revocation proofs arrive. */
   private RestoreJson confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
-    // An older head office knows neither proofs nor this step.
+    // Older coordinators support neither revocation proofs nor the sites-only step.
     boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
     client.call(
         RecoveryApi.CONFIRM_RESTORE,
@@ -139,7 +139,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     return answered;
   }
 
-  /** Suspended sites may connect only now. An import before their answers would skip numbers. */
+  /** Waits until the readmitted sites have reported their images. Until then, an import would skip version numbers. */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {
     RestoreJson restore =
@@ -167,12 +167,12 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
   }
 
-  /** Adds the column {@code PROOF} to rows that have their names in this column. */
+  /** Appends the {@code PROOF} cell to each row. {@code column} is the index of the cell with the right's name. */
   private static List<List<String>> marked(
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> marked = new ArrayList<>();
     for (List<String> row : rows) {
-      // An older head office takes no proofs.
+      // Older coordinators have no revocation proofs, so every right counts as doubtful.
       boolean isDoubtful =
           restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
       marked.add(
@@ -185,7 +185,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     return region.operation().filter(found -> found.state().is(OperationState.RUNNING)).isPresent();
   }
 
-  /** Waits a while for these comparisons, so that their results are known. */
+  /** Polls the restore's status until no region matches {@code isAwaited}, or the timeout ends. */
   private static RestoreJson await(ApiClient client, Predicate<RegionComparison> isAwaited)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.POLL, TIMEOUT);

@@ -74,7 +74,7 @@ public final class ImageRepair extends FollowingCommand {
     exitWith(code);
   }
 
-  /** A name without a region means the version's only broken image. */
+  /** Chooses the image to repair. Without {@code --region}, it is the version's only damaged or lost copy. */
   private ImageJson broken(ImageFound found) throws CommandFailure {
     if (image.region().isPresent()) {
       return found.image();

@@ -73,7 +73,7 @@ public final class RebuildCommand extends ClientCommand {
           "--adopt needs --region: the entry's region, or for \"all\" each region that you trust");
     }
     Rebuild request =
-        new Rebuild(Optional.of(dryRun), Optional.of(adopt).filter(ids -> !ids.isEmpty()));
+        new Rebuild(Optional.of(dryRun), adopt.isEmpty() ? Optional.empty() : Optional.of(adopt));
     Map<String, OperationAccepted> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
@@ -81,7 +81,7 @@ public final class RebuildCommand extends ClientCommand {
       try {
         begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
-        // Other regions may have begun, and their reports must not be lost.
+        // Record the refusal and continue, so that the rebuilds in other regions are still reported.
         if (!e.refused() || (begun.isEmpty() && !e.isConflict())) {
           throw e;
         }
@@ -113,7 +113,7 @@ public final class RebuildCommand extends ClientCommand {
     }
   }
 
-  /** A region without an agent must not hide the reports of the others. */
+  /** Orders the regions with blocked rebuilds last, so that an offline region does not delay the other reports. */
   private List<String> waitingLast(ApiClient client, Map<String, OperationAccepted> begun)
       throws IOException, InterruptedException {
     List<String> first = new ArrayList<>();
@@ -127,7 +127,7 @@ public final class RebuildCommand extends ClientCommand {
     return first;
   }
 
-  /** Has a line for each region, and their exit code if they have the same one. */
+  /** Merges the regions' failures into one, with a line for each. Keeps the exit code if all agree. */
   private static CommandFailure together(Map<String, CommandFailure> failed) {
     List<ExitCode> codes =
         failed.values().stream().map(CommandFailure::exitCode).distinct().toList();

@@ -1,6 +1,5 @@
 /**
- * The commands that bring a running cluster back in order after a loss. Backup files are in {@code
- * cli.backup}.
+ * The commands that bring a running cluster back in order after a loss. The backup commands are in {@code command.backup}.
  */
 @NullMarked
 package io.sealift.cli.command.recovery;

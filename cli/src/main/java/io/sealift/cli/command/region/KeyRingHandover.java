@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param file in base64
  */
 record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key, String file) {
-  /** Takes the last backup up to a time. Without a time, it prefers the ring that is in use. */
+  /** Re-encrypts the region's newest key ring backup up to {@code at}. Without a time, it prefers a backup of the ring in use. */
   static KeyRingHandover of(StoredBackups backups, RegionId region, Optional<Instant> at)
       throws IOException, InterruptedException, CommandFailure {
     List<BackupFileJson> files =
@@ -50,7 +50,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
     try {
       label = backups.open(chosen, content);
     } catch (IOException e) {
-      // A wrong key is the usual cause. But it is no reason to refuse a backup that it opens.
+      // Report a wrong recovery key, the usual cause. It is checked only now, because an old key may still open a backup.
       StoredBackups unused = backups.requireCurrentKey();
       throw e;
     }
@@ -61,7 +61,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
         chosen, new KeyRingId(label.series()), key, Base64.getEncoder().encodeToString(file));
   }
 
-  /** The joining machine sends only the part before this key to the coordinator. */
+  /** Appends the handover key to a join token. The joining machine never sends this suffix to the coordinator. */
   SiteApi.JoinTokenJson addTo(SiteApi.JoinTokenJson token) {
     String text = token.token() + key.tokenSuffix();
     return new SiteApi.JoinTokenJson(

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionAdd extends ClientCommand {
-  /** Longer than a resting agent may be silent. */
+  /** How long to wait for the old machine to count as dead. It exceeds an idle agent's heartbeat interval. */
   private static final Duration SILENCE = Duration.ofMinutes(4);
 
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
@@ -122,7 +122,7 @@ public final class RegionAdd extends ClientCommand {
     }
   }
 
-  /** Comes before any change, so a mistyped account adds no region and replaces no machine. */
+  /** Checks the account of {@code --images-of} before any change, so that a typo has no effect. */
   private void requireAccount(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (imagesOf != null && !imagesOf.equals(SiteApi.NewJoinToken.NO_ACCOUNT)) {
@@ -130,7 +130,7 @@ public final class RegionAdd extends ClientCommand {
     }
   }
 
-  /** Comes before any change, so a wrong key or a damaged backup costs nothing. */
+  /** Decrypts the key ring's backup before any change, so that a wrong key or a damaged backup has no effect. */
   private Optional<KeyRingHandover> openBackup(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
     Optional<RecoveryKey> key = recoveryKey.read(input());
@@ -172,10 +172,7 @@ public final class RegionAdd extends ClientCommand {
     printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
   }
 
-  /**
-   * A machine that has just died still counts as running. So this waits, unless an agent speaks
-   * again.
-   */
+  /** Requests the replacement, and retries while the dead machine still counts as running. Gives up if an agent sends a new heartbeat. */
   private OperationAccepted replaceWhenSilent(
       ApiClient client, RegionId id, RegionApi.Replacement request)
       throws IOException, InterruptedException {

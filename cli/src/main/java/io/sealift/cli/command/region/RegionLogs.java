@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionLogs extends ClientCommand {
-  /** An agent that waits for its keys counts as offline, but it answers. */
+  /** How long to wait for an offline site, because an agent that waits for its keys counts as offline but still responds. */
   private static final Duration OFFLINE_WAIT = Duration.ofSeconds(4);
 
   @Parameters(paramLabel = "REGION", description = "The region to ask.")
@@ -58,7 +58,7 @@ public final class RegionLogs extends ClientCommand {
     logs.agents().forEach(this::print);
   }
 
-  /** The log is first, so that the result stays on the screen. */
+  /** Prints an agent's log and then its checks, so that the checks stay on the screen. */
   private void print(AgentLogJson agent) {
     printout.line("Agent %s of region %s reports this log:".formatted(agent.agentId(), region));
     agent.log().forEach(printout::line);

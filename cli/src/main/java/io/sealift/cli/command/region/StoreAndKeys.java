@@ -8,7 +8,7 @@ import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.message.StoreStatus;
 import java.util.Optional;
 
-/** Words for the store and the key protection of a region, as the REST API shows it. */
+/** Formats the state of a region's store and key protection for tables. */
 public final class StoreAndKeys {
   private StoreAndKeys() {}
 

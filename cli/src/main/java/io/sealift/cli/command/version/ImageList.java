@@ -38,10 +38,10 @@ import picocli.CommandLine.Parameters;
       "With --json, also each single image with its id."
     })
 public final class ImageList extends ClientCommand {
-  /** The single images in {@code --json}. */
+  /** The list of individual images in the {@code --json} output. */
   private record Images(List<Object> images, int total) {}
 
-  /** The own images, or the shared ones. */
+  /** One section of the list: the caller's images, or those shared with the caller. */
   private record Part(boolean isShared, List<NameJson> names, List<ImageJson> images, int total) {}
 
   @Option(
@@ -73,7 +73,7 @@ public final class ImageList extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    // A site knows only what this access key may read.
+    // With --account, ask only the coordinator: a site lists just the images that this access key may read.
     List<Part> parts =
         program().account().isPresent()
             ? read(client, printout.asJson())
@@ -188,12 +188,12 @@ public final class ImageList extends ClientCommand {
     return owner().map(account.value()::equals).orElse(true);
   }
 
-  /** A shared image never has a bare name, so that no script takes it for an own one. */
+  /** Returns {@code OWNER/} for a shared image, so that scripts cannot mistake it for one of the caller's. */
   private static String prefix(boolean isShared, AccountId owner) {
     return isShared ? owner + "/" : "";
   }
 
-  /** Reading the lists has checked the limit. */
+  /** Applies {@code --limit}, which was validated when the lists were fetched. */
   private <T> List<T> limited(List<T> all) {
     return limit == null ? all : all.stream().limit(Long.parseLong(limit)).toList();
   }

@@ -9,7 +9,7 @@ import io.sealift.protocol.api.VersionApi;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reads the names of the REST API. */
+/** Looks up an image name, with its versions and rule, through the REST API. */
 public final class NameLookup {
 
   private NameLookup() {}
@@ -26,7 +26,7 @@ public final class NameLookup {
     return client.call(VersionApi.LIST_NAMES, filter).names().stream().findFirst();
   }
 
-  /** The text for the API. Only the beginning of an id must be completed. */
+  /** Converts a typed image reference for the API: expands an id prefix, and leaves a name unchanged. */
   static String reference(ApiClient client, String given)
       throws IOException, InterruptedException, CommandFailure {
     ObjectFinder finder = new ObjectFinder(client);

@@ -34,12 +34,12 @@ import java.util.stream.Collectors;
  */
 final class NameTable {
 
-  /** With more regions, one column sums them up. */
+  /** Above this number of regions, one summary column replaces the regions' columns. */
   private static final int MOST_COLUMNS = 8;
 
   private static final int MOST_NAMED = 3;
 
-  /** Keeps the short form of a Git commit. */
+  /** The minimum width of a truncated label; enough for a short Git hash. */
   private static final int LEAST_LABEL = 9;
 
   /** One version, with its copies in the shown regions. */
@@ -105,7 +105,7 @@ final class NameTable {
     return row.version().label().orElse("");
   }
 
-  /** Without regions, one column sums them up. */
+  /** Builds the table with a column for each region, or one summary column if none is given. */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
     List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
     head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
@@ -352,9 +352,7 @@ final class NameTable {
         .orElse(named.name() + " has no released version");
   }
 
-  /**
-   * A version stays released when the rule gets other keys, but hosts with these keys refuse it.
-   */
+  /** Returns a warning if no current key of the rule has signed the latest version. */
   private static String unsignedLatest(NameJson named) {
     List<String> keys =
         named.rule().flatMap(NameJson.Rule::trust).orElse(List.of()).stream()

@@ -47,7 +47,7 @@ final class ShareArguments {
     return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
   }
 
-  /** The text for the API. */
+  /** Returns the image reference for the API: a name, a version, or with {@code --region} an image id. */
   String reference(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (region == null) {
       return NameLookup.reference(client, name);

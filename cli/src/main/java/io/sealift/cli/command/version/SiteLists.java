@@ -53,7 +53,7 @@ record SiteLists(SiteCatalog site, Optional<String> search) {
     }
     image.label().ifPresent(texts::add);
     image.tags().forEach((key, value) -> texts.add(key + "=" + value));
-    image.digest().filter(any -> part.contains("1-")).ifPresent(own -> texts.add(own.value()));
+    if (part.contains("1-")) { image.digest().ifPresent(own -> texts.add(own.value())); }
     return texts.stream().anyMatch(text -> text.toLowerCase(Locale.ROOT).contains(part));
   }
 

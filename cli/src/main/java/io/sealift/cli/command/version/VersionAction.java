@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code rollback}, {@code withdraw}, {@code release}, {@code pin} or {@code unpin} of a version.
- * No byte moves.
+ * These change only metadata.
  */
 @Command
 public class VersionAction extends ClientCommand {
@@ -119,7 +119,7 @@ public class VersionAction extends ClientCommand {
     return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
   }
 
-  /** Begins or ends the withdrawal of a build that no version has. Returns false if it cannot. */
+  /** Blocks or unblocks the import of a build that has no version, for example a deleted one. Returns false for other actions, or an unknown build. */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {
     boolean isRelease = route.equals(VersionApi.RELEASE_VERSION);

@@ -35,7 +35,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
-    // Other servers give their disk under any name.
+    // Also probe a name that must not exist: other NBD servers serve their disk under any export name.
     Optional<String> problem =
         problem(export, sizeBytes)
             .or(
@@ -58,7 +58,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     }
   }
 
-  /** Waits as long as the server does, for example for the source of a copy. */
+  /** Connects to the export, and returns why it is unusable. It has no timeout, because the server may be waiting for a copy's source. */
   private static Optional<String> problem(NbdAddress export, long sizeBytes) {
     try (OpenedFile socket = OpenedFile.of(export.socket().toAbsolutePath());
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket.path()))) {

@@ -133,7 +133,7 @@ public final class DiskCreate extends ClientCommand {
     }
   }
 
-  /** The disk depends on its region's key for its whole life, so the region is never guessed. */
+  /** Looks the image up at the coordinator. The region is never guessed, because the disk will always need that region's key. */
   private ImageFound find(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (source.region().isPresent()) {

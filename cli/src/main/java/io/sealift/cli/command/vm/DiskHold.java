@@ -49,7 +49,7 @@ public final class DiskHold extends ClientCommand {
     printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
   }
 
-  /** Can be repeated after an interruption. */
+  /** Links the disk to the socket and the current copy of its version, and moves its hold. Safe to repeat after an interruption. */
   private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson image =

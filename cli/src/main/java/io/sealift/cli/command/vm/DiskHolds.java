@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Adds and removes the holds of this machine's disks. A copy of a disk needs its own hold. */
 record DiskHolds(ApiClient client) {
-  /** A repetition adds no second hold. */
+  /** Adds the disk's hold on its image. Idempotent. */
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
     return client.call(
         HoldApi.ADD_HOLD.of(disk.content().imageId()),

@@ -24,7 +24,7 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
 
   private record Listed(Path file, UUID diskId) {}
 
-  /** The system disk is first. */
+  /** Prints the disks and their hypervisor options. The list must start with the system disk. */
   void print(List<VmDiskFile> disks, Function<VmDiskFile, String> title)
       throws IOException, CommandFailure {
     List<Listed> listed = new ArrayList<>();
@@ -68,7 +68,7 @@ record DiskReport(CommandLine.Model.CommandSpec spec, Printout printout) {
     }
   }
 
-  /** It must find the same cluster as this command. */
+  /** Returns the {@code disk key} command line, with the options that select the current cluster. */
   private String keyCommand(Path disk) {
     return ProgramName.of(spec).command("disk key", disk);
   }

@@ -73,10 +73,7 @@ final class NewDisks implements AutoCloseable {
                 "--force"));
   }
 
-  /**
-   * Gives the written disks their names. Even after a crash, each disk and each hold has a key
-   * file.
-   */
+  /** Publishes the written disks under their final names. Key files are written first, so a crash leaves no disk or hold without one. */
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {
     for (VmDiskFile disk : disks) {
@@ -89,7 +86,7 @@ final class NewDisks implements AutoCloseable {
       }
       temporary.add(keyFile);
       if (needHolds) {
-        // The request may have an effect although it fails.
+        // Record the hold for cleanup first, because a failed request may still have added it.
         held.add(disk);
         holds.add(disk);
       }
@@ -114,8 +111,7 @@ final class NewDisks implements AutoCloseable {
     }
     try {
       for (VmDiskFile disk : held) {
-        // Commands are decided in order. So a repetition waits for a request that is still on its
-        // way.
+        // Add the hold again before removing it. The engine decides in order, so an earlier request in flight cannot recreate the hold.
         holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
       }
     } catch (IOException | InterruptedException e) {

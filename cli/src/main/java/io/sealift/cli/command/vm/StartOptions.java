@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The words that give a disk to libvirt or QEMU, quoted for bash. They contain no secret.
+ * The options that attach a disk to a libvirt or QEMU VM, quoted for bash. They contain no secret.
  *
  * @param file an absolute path
  * @param keyCommand prints the passphrase; empty for a plain disk
@@ -35,7 +35,7 @@ record StartOptions(Path file, UUID diskId, boolean isLinked, Optional<String> k
       settings.add("source/encryption/secret/@uuid=" + diskId);
     }
     if (isLinked) {
-      // libvirt drops the backing file's reconnect-delay. A paused guest sees no I/O error.
+      // libvirt drops the backing file's reconnect-delay, so pause the guest on I/O errors instead.
       settings.add("driver/@error_policy=stop");
       settings.add("driver/@rerror_policy=stop");
     }
@@ -49,7 +49,7 @@ record StartOptions(Path file, UUID diskId, boolean isLinked, Optional<String> k
     return "--disk " + ShellWord.quoted(disk.toString());
   }
 
-  /** The disk gets the node name {@code diskN}. */
+  /** Returns QEMU's options for the disk, with the node name {@code diskN}. */
   String qemu(int number) {
     String node = "disk" + number;
     String blockdev =

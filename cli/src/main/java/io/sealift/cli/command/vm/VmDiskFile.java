@@ -40,7 +40,9 @@ record VmDiskFile(Path path, KeyFile content) {
   private static final int MAX_KEY_FILE_BYTES = 16 << 10;
 
   /**
-   * @param diskId also the UUID of the disk's secret in libvirt
+   * The JSON content of {@code FILE.key}.
+ *
+ * @param diskId also the UUID of the disk's secret in libvirt
    * @param image the version, as {@code web:7}
    * @param digest of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
@@ -102,12 +104,12 @@ record VmDiskFile(Path path, KeyFile content) {
             content.digest(),
             content.wrapped());
     Path file = keyFileOf(path);
-    // The fields of a newer release may be needed to open the disk.
+    // Keep unknown fields: a newer release may need them to open the disk.
     AtomicFile.writePrivate(file, UnknownFields.keep(Files.readAllBytes(file), moved));
     return new VmDiskFile(path, moved);
   }
 
-  /** The same path for all ways to name the disk's directory. */
+  /** Returns the disk's absolute path, with the symlinks in its directory resolved. */
   Path place() throws IOException {
     return Directories.of(path).toRealPath().resolve(path.getFileName());
   }

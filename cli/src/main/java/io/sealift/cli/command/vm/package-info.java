@@ -1,5 +1,5 @@
 /**
- * The commands for the disks of VMs. They start no VM, and read images through {@code cli.remote}.
+ * The commands for the disks of VMs. They start no VM, and read images through {@code client.remote}.
  */
 @NullMarked
 package io.sealift.cli.command.vm;

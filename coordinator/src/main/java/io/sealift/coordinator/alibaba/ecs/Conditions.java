@@ -50,12 +50,13 @@ final class Conditions<T> {
 
   /** Adds the tags of a search. An empty value matches every value. */
   void addTags(RpcParameters given, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
-    add(
-        Optional.of(EcsServices.wantedTags(given)).filter(tags -> !tags.isEmpty()),
-        (state, item, tags) -> EcsServices.hasTags(tagsOf.apply(state, item), tags));
+    Map<String, String> tags = EcsServices.wantedTags(given);
+if (!tags.isEmpty()) {
+tests.add((state, item) -> EcsServices.hasTags(tagsOf.apply(state, item), tags));
+}
   }
 
-  /** Without conditions, returns the list itself and reads none of its items. */
+  /** Returns the items that meet all conditions. Without conditions, returns the list itself and reads none of its items. */
   List<T> select(ClusterState state, List<T> all) {
     return tests.isEmpty()
         ? all

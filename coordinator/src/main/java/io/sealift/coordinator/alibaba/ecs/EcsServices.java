@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The services that the actions use. */
+/** The services that the ECS actions use. */
 public record EcsServices(
     ClusterView view,
     ProgressAggregator progress,
@@ -58,7 +58,7 @@ public record EcsServices(
     return dryRunPassed();
   }
 
-  /** Returns the request's token, or a new one for a request that names none. */
+  /** Returns the request's idempotency token, or a new one for a request that names none. */
   public String token(RpcParameters given) {
     return given.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
   }
@@ -72,7 +72,8 @@ public record EcsServices(
         400, "DryRunOperation", "Request validation has been passed with DryRun flag set.");
   }
 
-  /** Returns the region that the request names. An unknown region is refused with status 404. */
+  /** Returns the region that the request names.
+ * @throws RpcException with status 404 and {@code InvalidRegionId.NotFound} for an unknown region */
   public RegionId region(RpcParameters parameters) {
     return region(parameters, 404);
   }

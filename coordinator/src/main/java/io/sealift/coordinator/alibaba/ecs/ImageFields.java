@@ -24,7 +24,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Shows an image in the format of the interface. */
+/** Converts an image to the response fields of the ECS API. */
 record ImageFields(ClusterState state, ProgressAggregator progress, AccountId viewer, Instant now) {
   private static final long SIXTEEN_DIGITS = 10_000_000_000_000_000L;
   private static final long GIB = 1L << 30;

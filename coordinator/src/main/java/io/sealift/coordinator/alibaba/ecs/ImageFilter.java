@@ -59,7 +59,7 @@ final class ImageFilter {
 
   /**
    * Returns the matching images as the viewer sees them, newest first. The result may be a live
-   * view of the index, so it must not leave the read.
+   * view of the index, so it must not be used outside the view's read lock.
    */
   List<Image> images(ClusterState state) {
     List<Image> candidates =

@@ -14,7 +14,7 @@ import io.sealift.protocol.message.SourceSnapshot;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Shows a snapshot in the format of the interface. */
+/** Converts a snapshot to the response fields of the ECS API. */
 record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant now) {
   static String status(ClusterState state, Snapshot snapshot) {
     if (snapshot.status() == Snapshot.Status.CREATING) {

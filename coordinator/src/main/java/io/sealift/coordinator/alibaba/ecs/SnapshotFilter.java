@@ -41,7 +41,7 @@ final class SnapshotFilter {
 
   /**
    * Returns the matching snapshots, newest first. The result may be a live view of the index, so it
-   * must not leave the read.
+   * must not be used outside the view's read lock.
    */
   List<Snapshot> snapshots(ClusterState state) {
     List<Snapshot> candidates =

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.UUID;
 
-/** Shows a key in the format of the interface. */
+/** Converts a key to the response fields of the KMS API. */
 final class KeyFields {
   static final String SPEC = "Aliyun_AES_256";
   static final String USAGE = "ENCRYPT/DECRYPT";

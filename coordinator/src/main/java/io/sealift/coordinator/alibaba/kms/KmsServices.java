@@ -28,7 +28,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that the actions use.
+ * The services that the KMS actions use.
  *
  * @param defaultRegion the region of requests that name none
  */
@@ -90,9 +90,7 @@ public record KmsServices(
     return region;
   }
 
-  /**
-   * Returns empty unless the host name contains a region. It can start with {@code kms.} without
-   * one.
+  /** Returns the region in a host name that starts with {@code kms.REGION}, if that region exists.
    */
   private Optional<RegionId> regionOfHost(String host) {
     return host.startsWith(HOST_PREFIX)

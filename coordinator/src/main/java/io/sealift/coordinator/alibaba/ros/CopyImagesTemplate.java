@@ -140,7 +140,7 @@ final class CopyImagesTemplate {
     JsonNode list = json("Destinations", required(parameters, "Destinations"));
     String name = required(parameters, "DestinationImageName");
     Optional<String> description = optional(parameters, "DestinationDescription");
-    // The template uses this word for a missing group.
+    // The template passes the text "Null" for a missing resource group.
     Optional<String> group =
         optional(parameters, "ResourceGroupId").filter(id -> !id.equals("Null"));
     Map<String, String> tags = tags(parameters);
@@ -171,7 +171,8 @@ final class CopyImagesTemplate {
   }
 
   private static Optional<String> text(JsonNode node) {
-    return Optional.of(node.asText("")).filter(text -> !text.isEmpty());
+    String text = node.asText("");
+return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
   private static Optional<Boolean> flag(JsonNode node) {

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Shows a stack in the format of the interface, based on its job. */
+/** Converts a stack and its job to the response fields of the ROS API. */
 record StackFields(ClusterState state) {
   static final String RESOURCE_TYPE = "ALIYUN::ECS::CopyImage";
   private static final DateTimeFormatter TIME =

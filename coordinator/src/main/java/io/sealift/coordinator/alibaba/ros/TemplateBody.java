@@ -23,10 +23,10 @@ import java.util.Set;
  * for anything else. Thread-safe.
  */
 final class TemplateBody {
-  /** The journal keeps each body, and every coordinator has it in memory. */
+  /** Limits a template's size, because the journal keeps each body, and every coordinator has it in memory. */
   static final int MAX_BYTES = 32_768;
 
-  /** Shown for a stack that names the template by its id. */
+  /** The minimal template body, returned for a stack that named its template by id. */
   static final String SHORTEST =
       """
       {"ROSTemplateFormatVersion":"2015-09-01","Resources":{"CopyImage":{"Type":"%s"}}}\

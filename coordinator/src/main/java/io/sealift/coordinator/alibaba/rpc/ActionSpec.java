@@ -32,7 +32,7 @@ public final class ActionSpec {
   private static final String TOKEN = "ClientToken";
   private static final String NOT_SUPPORTED =
       "The parameter \"%s\" is not supported by this service.";
-  // In a form, one byte of a text can take three bytes.
+  // Percent-encoding can turn one byte of a form value into three.
   private static final int ESCAPE_BYTES = 3;
   private static final Pattern INDEX = Pattern.compile("\\.[1-9][0-9]{0,3}(?=\\.|$)");
 
@@ -156,6 +156,9 @@ public final class ActionSpec {
     return this;
   }
 
+/** Checks a request's parameters against this declaration.
+ * @throws RpcException with {@code UnsupportedParameter} for an undeclared parameter, or the documented code for a missing, invalid or refused one
+ */
   public void check(RpcParameters parameters) {
 
     for (String given : parameters.names()) {

@@ -23,7 +23,9 @@ public final class Paging {
     }
   }
 
-  /** Returns the page that {@code PageNumber} and {@code PageSize} select. */
+  /** Returns the page that {@code PageNumber} and {@code PageSize} select. 
+ * @throws RpcException with {@code InvalidParameter} if either is out of range
+ */
   public static <T> Page<T> numbered(RpcParameters parameters, List<T> all) {
     int number = parameters.number("PageNumber", 1, MAX_PAGE).orElse(1);
     int size = parameters.number("PageSize", 1, MAX_SIZE).orElse(10);
@@ -54,7 +56,8 @@ public final class Paging {
    * the previous part was deleted.
    *
    * @param scope identifies the list; tokens of other lists are refused
-   * @param all the complete list, sorted by place
+   * @param all the complete list, sorted by position
+ * @throws RpcException with {@code InvalidParameter} if the token is not one of this list
    */
   public static <T> Page<T> following(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place, int most) {

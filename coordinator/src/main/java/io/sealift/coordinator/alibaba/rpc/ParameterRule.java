@@ -9,7 +9,7 @@ import java.util.Set;
  * @param note a remark for the reference page
  */
 public record ParameterRule(String name, Treatment treatment, String note) {
-  /** The kinds of handling. */
+  /** Whether an action honours, ignores or refuses a parameter. */
   public sealed interface Treatment {}
 
   /** The parameter works as documented. */

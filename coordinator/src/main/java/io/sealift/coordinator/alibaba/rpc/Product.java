@@ -3,7 +3,7 @@ package io.sealift.coordinator.alibaba.rpc;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The supported interfaces. A request selects one of them by its version. */
+/** The supported Alibaba Cloud APIs. A request selects one by its API version. */
 public enum Product {
   ECS("Ecs", "2014-05-26"),
   KMS("Kms", "2016-01-20"),

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** All actions of the interfaces. */
+/** The registry of all ECS, KMS and ROS actions. */
 public final class RpcActions {
   private final Map<String, ActionSpec> actions = new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
@@ -16,7 +16,7 @@ public final class RpcActions {
     return spec;
   }
 
-  /** Answers an action that Sealift lacks with this message, whatever its parameters are. */
+  /** Answers an action that Sealift lacks with this message, regardless of its parameters. */
   public void refuse(Product product, String name, String message) {
     refusals.put(key(product, name), message);
   }

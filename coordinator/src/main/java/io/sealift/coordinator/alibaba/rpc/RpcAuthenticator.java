@@ -69,7 +69,7 @@ public record RpcAuthenticator(Authenticator authenticator, OldSignature oldSign
     String timestamp = given.text("Timestamp").orElseThrow(() -> RpcException.missing("TimeStamp"));
     requireWord(given, "SignatureMethod", "HMAC-SHA1");
     requireWord(given, "SignatureVersion", "1.0");
-    // Some clients send both parameters without a value.
+    // Some clients send these two parameters empty, so only a value is refused.
     if (given.text("SignatureType").isPresent() || given.text("SecurityToken").isPresent()) {
       throw new RpcException(
           400, "UnsupportedParameter", "Bearer and security tokens are not supported.");

@@ -38,12 +38,12 @@ public record RpcCall(
     return parameters.flag("DryRun").orElse(false);
   }
 
-  /** Sends a command to the engine. {@code answer} converts the id of its subject. */
+  /** Sends a command to the engine. {@code answer} builds the result from the id of the affected object. */
   public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
     return commands.send(this, command, answer);
   }
 
-  /** The same for an action with an empty response. */
+  /** Sends a command to the engine, for an action with an empty response. */
   public CompletionStage<Fields> send(Command command) {
     return send(command, subject -> new Fields());
   }

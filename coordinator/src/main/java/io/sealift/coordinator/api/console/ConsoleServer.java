@@ -20,7 +20,7 @@ public final class ConsoleServer {
           + " connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'self';"
           + " frame-ancestors 'none'";
 
-  /** Hashing and compressing the files is most of the work to start a server. They never change. */
+  /** Loaded once per process, because hashing and compressing the files dominates a server's start. */
   private static final ConsoleFiles FILES = new ConsoleFiles();
 
   public static boolean serves(String path) {

@@ -60,7 +60,7 @@ public record Call(
     return services.view().read(question);
   }
 
-  /** Sends a command to the engine. {@code answer} converts the id of its subject. */
+  /** Sends a command to the engine. {@code answer} builds the result from the id of the affected object. */
   public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
     return services.commands().send(this, command, answer);
   }
@@ -70,9 +70,8 @@ public record Call(
     return identity.role() == AccountRole.ADMINISTRATOR;
   }
 
-  /**
-   * Allows a look at this account, or at all accounts if it is empty. Only administrators may look
-   * at others, and the audit log records it. Refuses an unknown account.
+  /** Checks that the caller may see this account, or all accounts if it is empty. Access to other accounts is audited.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code NO_SUCH_ACCOUNT}
    */
   public void requireSightOf(Optional<AccountId> wanted) {
     if (wanted.equals(Optional.of(account))) {
@@ -85,8 +84,8 @@ public record Call(
     }
   }
 
-  /**
-   * Allows a list of all accounts. It is not audited, because the console asks every few seconds.
+  /** Checks the right to list across all accounts, if that is requested. This is not audited, because the console polls every few seconds.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} if the caller lacks the right
    */
   public void requireSightOfList(Optional<Boolean> allAccounts) {
     if (allAccounts.orElse(false)) {
@@ -94,12 +93,18 @@ public record Call(
     }
   }
 
+/** Checks that the caller is an administrator.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} otherwise
+ */
   public void requireAdministrator() {
     if (!isAdministrator()) {
       throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
     }
   }
 
+/** Parses a path parameter.
+ * @throws RefusedException with {@code INVALID} if {@code form} rejects the value
+ */
   public <I> I id(String name, Function<String, I> form) {
     try {
       return form.apply(pathParameters.getOrDefault(name, ""));
@@ -108,6 +113,9 @@ public record Call(
     }
   }
 
+/** Returns a mandatory header.
+ * @throws RefusedException with {@code INVALID} if it is missing, empty or repeated
+ */
   public String header(String name) {
     String value = exchange.headers().getOrDefault(name, "");
     if (value.isEmpty()) {
@@ -116,12 +124,16 @@ public record Call(
     return value;
   }
 
-  /** Parses the query. Its parameters have the names of the record's components. */
+  /** Parses the query. Its parameters have the names of the record's components. 
+ * @throws RefusedException with {@code INVALID} if a value does not fit its component
+ */
   public <T extends Record> T query(Class<T> type) {
     return JsonBody.ofParameters(query, type);
   }
 
-  /** Parses the body as a JSON object. A missing body counts as an empty object. */
+  /** Parses the body as a JSON object. A missing body counts as an empty object. 
+ * @throws RefusedException with {@code INVALID} if the body does not match the type
+ */
   public <T> T body(Class<T> type) {
     return JsonBody.read(body.getBytes(), type);
   }

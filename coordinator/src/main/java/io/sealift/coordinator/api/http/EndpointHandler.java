@@ -112,7 +112,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
             });
   }
 
-  /** Runs the endpoint. The remedy of its refusal must fit the caller's rights. */
+  /** Runs the endpoint, and adapts the command that a refusal suggests to the caller's rights. */
   private static CompletionStage<Response> answer(Call call, RouteHandler endpoint) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(endpoint::handle)
@@ -204,8 +204,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     pipeline.write(exchange, response(exchange, refusal));
   }
 
-  /**
-   * A newer client must not take an unknown path for a missing object, or a new field for a typo.
+  /** Adds upgrade advice to a refusal that a newer client's unknown path or field may have caused. Otherwise the user would suspect a missing object or a typo.
    */
   private static Refusal forNewerClient(Refusal refusal, String advice) {
     boolean mayBeNew =

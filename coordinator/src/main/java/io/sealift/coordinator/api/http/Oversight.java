@@ -38,7 +38,7 @@ final class Oversight {
     return call.withAccount(account);
   }
 
-  /** An administrator's list also shows the ids of others, and a script may delete all in it. */
+  /** Refuses to delete another account's image unless the request names that account. An administrator's list includes such images, and a script may delete all listed ids. */
   private static void refuseDeletion(Call call, AccountId owner) {
     if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
       String id = call.pathParameters().getOrDefault("imageId", "");

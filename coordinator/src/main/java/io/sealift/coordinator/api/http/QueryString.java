@@ -25,6 +25,9 @@ public record QueryString(List<Map.Entry<String, String>> pairs) {
     }
   }
 
+/** Decodes a query string or a form body.
+ * @throws RefusedException with {@code INVALID} for a wrong encoding, or more than 500 parameters
+ */
   public static QueryString parse(@Nullable String raw) {
     List<Map.Entry<String, String>> pairs = new ArrayList<>();
     for (String pair : raw == null ? new String[0] : raw.split("&", -1)) {

@@ -17,7 +17,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
 
   /** The format of the bodies that an interface accepts. */
   public enum BodyFormat {
-    /** The length must be given in advance. */
+    /** A JSON body, which requires a Content-Length header. */
     JSON("application/json"),
     /** The official clients send even an empty body in chunks, so its length may be unknown. */
     FORM("application/x-www-form-urlencoded");
@@ -33,6 +33,9 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     }
   }
 
+/** Validates the request line and the headers.
+ * @throws RefusedException with {@code INVALID}, {@code LENGTH_REQUIRED}, {@code TOO_LARGE} or {@code UNSUPPORTED_MEDIA_TYPE}
+ */
   public static RequestHead of(HttpExchange exchange, BodyFormat format, int maxBodyBytes) {
     HttpServerRequest request = exchange.request();
     MultiMap headers = request.headers();
@@ -66,6 +69,9 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     return signed.method().equals("GET");
   }
 
+/** Checks the request's content type.
+ * @throws RefusedException with {@code UNSUPPORTED_MEDIA_TYPE} unless it is this format in UTF-8
+ */
   public static void requireFormat(HttpExchange exchange, BodyFormat format) {
     List<String> types = exchange.request().headers().getAll("content-type");
     if (types.size() != 1 || !format.accepted.matcher(types.get(0)).matches()) {
@@ -73,6 +79,9 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     }
   }
 
+/** Checks a body's length.
+ * @throws RefusedException with {@code TOO_LARGE} above the limit
+ */
   public static void requireLength(long bytes, int maxBytes) {
     if (bytes > maxBytes) {
       throw new RefusedException(
@@ -98,7 +107,8 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     return new RefusedException(Reason.UNSUPPORTED_MEDIA_TYPE, header, text);
   }
 
-  /** Decodes the body that follows a head, and refuses one that is not UTF-8. */
+  /** Decodes a request body.
+ * @throws RefusedException with {@code INVALID} if it is not UTF-8 */
   public static String text(byte[] body) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();

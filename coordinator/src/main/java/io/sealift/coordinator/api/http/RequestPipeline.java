@@ -189,6 +189,7 @@ public final class RequestPipeline {
    * the action. An address with many failures no longer gets the reason.
    *
    * @param check gets the current time; throws to refuse the caller
+ * @throws RefusedException with the reason of {@code check}, or with {@code TOO_MANY_REQUESTS}, {@code EXPIRED_ACCESS_KEY}, {@code OUT_OF_SCOPE}, or {@code UNAVAILABLE} if the view is outdated
    */
   public Authentication authenticate(
       HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
@@ -216,7 +217,7 @@ public final class RequestPipeline {
     }
   }
 
-  /** Fails if another coordinator has accepted the same request before. */
+  /** Fails with {@code NONCE_USED} if another coordinator has accepted the same request before. */
   public CompletionStage<Authentication> admit(
       Authentication authentication, Effect effect, RequestAudit audit) {
     return authenticator

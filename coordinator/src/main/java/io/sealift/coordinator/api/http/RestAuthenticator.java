@@ -102,9 +102,7 @@ record RestAuthenticator(
     return new Caller(Optional.of(authentication), Optional.empty(), authorization);
   }
 
-  /**
-   * A signature covers the host. So if a proxy changes the host, a correct key is refused as a
-   * wrong one.
+  /** Authenticates by signature. A refusal also names the host, because the signature covers it, and a proxy that rewrites it makes a correct key look wrong.
    */
   private Authentication ofSignature(RequestHead head, Instant now) {
     try {

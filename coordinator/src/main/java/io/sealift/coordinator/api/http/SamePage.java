@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Checks that a browser's request comes from this server's own console. Browsers also add the
+ * Prevents cross-site request forgery (CSRF): checks that a browser's request comes from this server's own console. Browsers also add the
  * session cookie to requests from other sites. So signing in and every change need a header that
  * other sites cannot add. The browser must also name this server as the origin.
  */

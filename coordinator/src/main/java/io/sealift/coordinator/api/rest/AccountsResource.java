@@ -119,7 +119,7 @@ public record AccountsResource(
         account -> Response.ok(shown));
   }
 
-  /** Runs before the key is saved, so that a failure cannot leave a key with a lost secret. */
+  /** Builds the response with the secret. Runs before the key is saved, so that a failure cannot leave a key with a lost secret. */
   private NewAccessKey shown(
       Call call, String account, AccessKey key, Optional<AccountId> producer) {
     return new NewAccessKey(
@@ -160,12 +160,12 @@ public record AccountsResource(
     if (producer.isEmpty()) {
       return commands.send(call, command, key -> Response.ok(shown));
     }
-    // A refused request must leave no topic behind.
+    // Validate the command first, so that a refused request leaves no topic behind.
     var unused = view.read(state -> new AccountRules(state, call.account()).addKey(command));
     return kafka
         .createTopic(producer.get())
         .thenCompose(created -> commands.send(call, command, key -> key))
-        // No failure may hide the secret now. Each coordinator tries the rules again by itself.
+        // Return the secret even if the ACL update fails, because each coordinator retries it.
         .thenCompose(key -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
   }
 
@@ -179,7 +179,7 @@ public record AccountsResource(
     return view.read(state -> new AccountRules(state, call.account()).account(account)).accountId();
   }
 
-  /** For a producer's key, answers only when Kafka knows the change, too. */
+  /** Changes an access key. For a producer's key, the response also waits for Kafka's ACLs. */
   private CompletionStage<Response> change(
       Call call, ChangeAccessKey command, Function<String, Response> answer) {
     boolean produces =

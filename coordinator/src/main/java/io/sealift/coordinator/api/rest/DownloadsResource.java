@@ -44,7 +44,7 @@ public record DownloadsResource(TransferOffers offers) {
         call.read(
             state -> {
               Image image = visible(state, call, id);
-              // After a report, the region may have found the damage. Another copy is read anyway.
+              // Skip the check if a reported mismatch redirects the reader to another copy.
               if (trusted(state, call, image).equals(image)) {
                 UsableImages.require(state, image);
               }

@@ -165,7 +165,7 @@ public record JobsResource(
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  /** Another access key may have started the import, with a base that this key must not see. */
+  /** Hides base images outside the caller's scope. Another access key may have chosen them. */
   private static JobJson inScope(Call call, JobJson job) {
     Identity caller = call.identity();
     Predicate<BaseJson> isSeen =

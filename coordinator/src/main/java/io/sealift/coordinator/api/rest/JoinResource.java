@@ -59,10 +59,10 @@ public record JoinResource(
     RefusalLimit refusals,
     ClusterBackups backups,
     AccessKeyMint mint) {
-  /** The largest backup of a key ring fits, in base64. */
+  /** The body limit for creating a token. It fits the largest key ring backup in base64. */
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
-  /** This program is not older, so a clock that shows an earlier time is wrong. */
+  /** A time before this program was written. A clock that shows an earlier time is wrong. */
   private static final Instant WRITTEN = Instant.parse("2026-01-01T00:00:00Z");
 
   public void addTo(Routes routes) {
@@ -134,7 +134,7 @@ public record JoinResource(
         new AccountCommand.NewKey(minted.key().id(), minted.sealedSecret()), login.accessKeyId());
   }
 
-  /** Empty if the token has no enabled key, or if its first use came with another secret. */
+  /** Returns the id of the token's access key. Empty if the token has no enabled key, or if its first use came with another secret. */
   private Optional<String> accessKeyId(
       Call call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
     return call.read(state -> token.imagesOf().flatMap(state::account))
@@ -147,12 +147,11 @@ public record JoinResource(
         .map(Account.StoredAccessKey::id);
   }
 
-  /**
-   * A site cannot choose host names: with the server's, it could pose as a broker or a coordinator.
+  /** Issues the site's certificate with fixed host names. A site that could choose them could impersonate a broker or a coordinator.
    */
   private String sign(Call call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
-    // By a clock that is behind, the certificate would be expired once the clock is corrected.
+    // Use the journal's confirmed time if the clock is behind it. Otherwise the certificate could be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
     if (now.isBefore(WRITTEN)) {

@@ -135,9 +135,7 @@ public record NamesResource(NameReader names) {
         });
   }
 
-  /**
-   * Also takes the versions from before the change, because a stored rule may already have released
-   * or deleted some.
+  /** Lists the copies, releases and deletions that a rule causes. {@code before} has the earlier versions, because a stored rule may already have released or deleted some.
    */
   private ReplicationPlan plan(
       Call call, ClusterState state, NameRecord wanted, List<Version> before) {

@@ -46,7 +46,7 @@ public record RegionChangesResource(KafkaAccess topics) {
                 call.send(
                     new RegionCommand.AddRegion(id, region.generation()),
                     name -> Response.ok(new AddedRegion(id, region.principal()))))
-        // Until the journal had the region, an update for another region could revoke its rules.
+        // Update the ACLs again: a concurrent update may have revoked them before the journal had the region.
         .thenCompose(added -> topics.updateAccess().thenApply(updated -> added));
   }
 
@@ -67,7 +67,7 @@ public record RegionChangesResource(KafkaAccess topics) {
             new RegionCommand.ReplaceMachine(
                 region, topics.lowestGeneration(), body.force().orElse(false), body.keyRingId()),
             OperationsResource::accepted)
-        // The administrator relies on the answer: the old machine may be in the wrong hands.
+        // Respond only after the old machine has lost its access, because it may be stolen.
         .thenCompose(accepted -> topics.updateAccess().thenApply(revoked -> accepted));
   }
 

@@ -31,7 +31,7 @@ public final class AgentRoster {
   /** A busy machine or a bad link can keep a running agent silent for this much longer. */
   private static final Duration STALL = Duration.ofSeconds(30);
 
-  /** The largest region: as many agents as possible, each with 16 slots. */
+  /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
   private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
 
   /** A period in which the agents of a region were heard without a break. */
@@ -83,7 +83,7 @@ public final class AgentRoster {
   private final Map<RegionId, Contact> contacts = new HashMap<>();
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
-  /** The regions that have agents. One that has lost them is returned once more. */
+  /** Returns the regions that have agents. A region that has lost its last agent is returned once more. */
   public List<RegionId> regions(Instant time) {
     List<RegionId> all = List.copyOf(withAgents);
     withAgents.removeIf(id -> agents(id, time) == 0);
@@ -124,7 +124,7 @@ public final class AgentRoster {
 
   /**
    * Returns since when the region's agents have been heard without a break, or empty while none is
-   * heard. A rest is a break. Only a task that was silent during this period counts as silent.
+   * heard. The time in which idle agents rest counts as a break. Only a task that was silent during this period counts as silent.
    */
   public Optional<Instant> heardSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))

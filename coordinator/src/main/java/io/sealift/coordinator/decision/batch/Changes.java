@@ -68,7 +68,7 @@ public final class Changes {
   /** A target that changed its state. */
   public record TargetMove(TargetCopy before, TargetCopy after) {}
 
-  /** A position in the list of changes. */
+  /** A savepoint: a position in the batch to which {@link Changes#undo} can roll back. */
   public record Mark(
       int log,
       int tasks,
@@ -114,7 +114,7 @@ public final class Changes {
         redispatched);
   }
 
-  /** Undoes everything since the mark, in the state too. */
+  /** Undoes everything since the savepoint, in the state too. */
   public void undo(Mark mark) {
     for (int i = log.size() - 1; i >= mark.log(); i--) {
       Change change = log.get(i);
@@ -219,13 +219,13 @@ public final class Changes {
     cause.ifPresent(trace -> eventCauses.put(event.id(), trace));
   }
 
-  /** Adds data to the first event since the mark, which must exist. */
+  /** Adds data to the first event since the savepoint, which must exist. */
   public void addToFirstEvent(Mark since, Map<String, Object> data) {
     events.set(since.events(), events.get(since.events()).with(data));
   }
 
   /**
-   * Tells agents that the entity's rights hold. They may remember a withdrawal that the journal
+   * Tells agents that the entity's rights are valid, because they may remember a withdrawal that the journal
    * does not know any more.
    */
   public void renewRights(Entity entity) {
@@ -253,12 +253,12 @@ public final class Changes {
     return ordered;
   }
 
-  /** Returns the entities that were written since the mark. */
+  /** Returns the entities that were written since the savepoint. */
   public Stream<Entity> written(Mark since) {
     return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
   }
 
-  /** Returns the entities that have lost a right since the mark, as they were before. */
+  /** Returns the entities that have lost a right since the savepoint, as they were before. */
   public List<Entity> weakened(Mark since) {
     return log.subList(since.log(), log.size()).stream()
         .filter(change -> change.withdrawn().findAny().isPresent())
@@ -267,7 +267,7 @@ public final class Changes {
   }
 
   /**
-   * Returns the entities of this type that have changed since the mark, as they were at the mark.
+   * Returns the entities of this type that have changed since the savepoint, as they were at the savepoint.
    */
   public <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();

@@ -57,7 +57,7 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("job.refused", subject, data);
   }
 
-  /** Answers a cancel. It belongs to the sender's account, which may be an administrator's. */
+  /** Builds the event that answers a cancel request. The event belongs to the sender's account, which may be an administrator's. */
   public JobEventMessage cancelAccepted(AccountId sender, CancelRequest request, CopyJob job) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", job.jobId().value());
@@ -168,7 +168,7 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("version." + change, named.id().toString(), data);
   }
 
-  /** The image of a share must still be in the state. */
+  /** Builds the event about a changed share. If the share is of one image, that image must still be in the state. */
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();
     Optional<VersionId> ofImage = subject.imageId().flatMap(state::image).map(Image::version);
@@ -202,7 +202,7 @@ public record JobEvents(IdSource ids, Instant now) {
             receiver.value()));
   }
 
-  /** Announces each key ring that has changed its condition since the mark. */
+  /** Announces each key ring that has changed its condition since the savepoint. */
   public void keyRings(Changes changes, Changes.Mark since) {
     changes
         .before(since, KeyRingRecord.class)

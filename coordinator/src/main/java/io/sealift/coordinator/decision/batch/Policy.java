@@ -12,7 +12,7 @@ import java.util.List;
  * @param runningPerAccountAndRegion targets that run at once. The others wait.
  * @param archiveAfter jobs and operations move to the archive this long after their end
  * @param catalog settings and limits for images and copies
- * @param knownRegions what the coordinator knows without the journal: removed regions, then
+ * @param knownRegions the regions that the coordinator knows without the journal: removed regions, then
  *     configured ones
  */
 public record Policy(
@@ -47,7 +47,7 @@ public record Policy(
   /** An import fails after this time without an upload. */
   public static final Duration UPLOAD_TIMEOUT = Duration.ofHours(24);
 
-  /** The same for an import that fills a version, because a rule's copy waits for it. */
+  /** The upload timeout of a seed, an import that fills an existing version. It is short, because a replication rule's copy waits for the seed. */
   public static final Duration SEED_TIMEOUT = Duration.ofHours(1);
 
   public static final Duration OUTCOME_RETENTION = Duration.ofMinutes(10);
@@ -59,7 +59,7 @@ public record Policy(
   public static final Duration REQUEST_RETENTION = Duration.ofDays(7);
 
   /**
-   * The most jobs and operations in one turn, so that the first decisions after a long pause are
+   * The most jobs and operations that the engine archives in one turn, so that the first decisions after a long pause are
    * not late.
    */
   public static final int ARCHIVED_AT_ONCE = 100;

@@ -20,7 +20,7 @@ public record RefusedRequest(
    * about its request with them.
    */
   public record Sent(int partition, long offset, Optional<String> keySha256) {
-    /** Returns the fields that each answer has. */
+    /** Returns the fields that identify the request in the event that answers it. */
     public Map<String, Object> data() {
       Map<String, Object> data = new HashMap<>(Map.of("partition", partition, "offset", offset));
       keySha256.ifPresent(hash -> data.put("keySha256", hash));

@@ -29,7 +29,7 @@ public final class TaskLiveness {
   /** The last report about a task. */
   private record Sign(RegionId region, Instant at, long bytesDone) {}
 
-  /** The published tasks of a region. A task that ended is removed at the next look at it. */
+  /** The published tasks of a region. A task that ended is removed lazily, when it is next checked. */
   private static final class Region {
     /** Tasks that no agent has reported, by the time of their publication. */
     final NavigableSet<Timed<TaskId>> waiting = new TreeSet<>();
@@ -65,8 +65,7 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns since when reports about tasks were read, if the agents have been heard since this
-   * time. A new owner reads registrations of agents that are older than its first reports.
+   * Returns the later of {@code agentsHeard} and the time when this engine began to read task reports. A new owner of the engine also reads registrations from before that time.
    */
   public Instant listening(Instant agentsHeard) {
     return agentsHeard.isBefore(began) ? began : agentsHeard;
@@ -90,7 +89,7 @@ public final class TaskLiveness {
     add(task.taskId(), new Sign(task.region(), time, bytesDone));
   }
 
-  /** Returns when the newest task was published that an agent of the region has started. */
+  /** Returns the publication time of the newest task that an agent of the region has started. */
   public Instant newestStarted(RegionId id) {
     return of(id).newestStarted;
   }

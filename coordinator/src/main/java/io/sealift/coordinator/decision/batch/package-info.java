@@ -1,5 +1,5 @@
 /**
- * What all decisions of a batch work with: its changes and events, the limits, the time and the
+ * The context that all decisions of a batch share: the batch's changes and events, the limits, the time and the
  * agents.
  */
 @NullMarked

@@ -42,6 +42,9 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   /** A change to a key, and the region that makes it. */
   public record Wanted(RegionId region, KeyChange change) {}
 
+/** Checks the creation of a key, and returns the work for its region.
+ * @throws RefusedException with {@code INVALID} for a bad description or rotation interval, with {@code CONFLICT} if the key ring is missing or outdated, or if the region is unknown or the {@link KeyBudget} is used up
+ */
   public Wanted create(AccountId account, Command.CreateKey create) {
     RegionId region = FieldRules.region("region", create.region(), state.regions());
     String description = create.description().orElse("");
@@ -56,6 +59,9 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
             KeyAction.CREATE, keyId, description, Optional.empty(), create.rotationSeconds()));
   }
 
+/** Checks a key's rotation or change of state, and returns the work for its region.
+ * @throws RefusedException with {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, {@code INVALID} for a bad action or number of days, {@code KEY_PROTECTED} for the deletion of a protected key, {@code FORBIDDEN} at the limit of versions, or {@code CONFLICT} if the state of the key or its ring forbids the change
+ */
   public Wanted change(AccountId account, Command.ChangeKey change) {
     if (BY_COMMANDS_OF_THEIR_OWN.contains(change.action())) {
       throw RefusedException.invalid("action", "must not be " + change.action());
@@ -107,6 +113,9 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     }
   }
 
+/** Checks a key's new description, and returns the work for its region.
+ * @throws RefusedException with {@code INVALID} for a bad description, {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key cannot be changed now
+ */
   public Wanted describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
     KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
@@ -121,6 +130,9 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
             Optional.empty()));
   }
 
+/** Checks a key's new rotation interval, and returns the work for its region.
+ * @throws RefusedException with {@code INVALID} for a bad interval, {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key cannot be changed now
+ */
   public Wanted setRotation(AccountId account, Command.SetKeyRotation rotation) {
     requireInterval(rotation.seconds());
     KeyDescription key = changeable(account, rotation.keyId(), KeyAction.SET_ROTATION);

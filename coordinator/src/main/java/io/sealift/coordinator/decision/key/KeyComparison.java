@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
 public record KeyComparison(Changes changes) {
-  /** A region can invent keys, and every site downloads each of them. */
+  /** The most keys that one rebuild adds. A hostile region could invent keys, and every site downloads each of them. */
   private static final int MOST_ADDED = 10_000;
 
   public RebuildTally page(RebuildTally before, ManifestPage page) {

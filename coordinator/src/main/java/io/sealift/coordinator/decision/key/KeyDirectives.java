@@ -54,8 +54,8 @@ public final class KeyDirectives {
                 keys.add(changed);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
-                // Only this time is part of the keys' directives. A site can change the rest at
-                // will.
+                // Sends the keys again only if givenUpAt has changed, which their
+// directives contain. A site can change the other fields at any rate.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)

@@ -62,7 +62,7 @@ public record KeyReports(DecisionContext context) implements Decider {
                         now())));
   }
 
-  /** Takes a key that no operation asked for. Only a rebuild adds the keys of customers. */
+  /** Records a key that an agent has reported outside any operation. Only a rebuild adds the keys of customers. */
   void learn(KeyDescription key) {
     Optional<RegionKey> known = state().key(key.keyId());
     if (known.isPresent() && isSame(known.get().description(), key)) {
@@ -108,7 +108,7 @@ public record KeyReports(DecisionContext context) implements Decider {
     rights().endLost(lifecycle(), KeyReference.of(id));
   }
 
-  /** Ends an operation. A key that it could not create gives its name back. */
+  /** Marks an operation as failed. If it was to create a key, the key's reserved name is freed. */
   public void failed(Operation operation, String reason) {
     changes().put(operation.failed(reason, now()));
     if (operation.kind() instanceof Operation.KeyChange change

@@ -63,7 +63,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Agents of a region may see different rings. A problem stays until its agent withdraws it or
+   * Whether this report may change the recorded problem of the key ring. Agents of a region may see different rings. A problem stays until its agent withdraws it or
    * leaves. An agent that does not start counts only if no other one runs.
    */
   private boolean isBelieved(

@@ -54,7 +54,7 @@ public record NeededKeys(Changes changes, RegionId region) {
         && !Restore.holds(state, region);
   }
 
-  /** Takes a key that a rebuild has added. That rebuild also reads the key's snapshots. */
+  /** Stops listing a key as needed after a rebuild has added it. That rebuild also reads the key's snapshots. */
   void added(RegionKey key) {
     keys()
         .find(key.description().keyId())

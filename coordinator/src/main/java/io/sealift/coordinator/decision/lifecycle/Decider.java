@@ -13,7 +13,7 @@ import io.sealift.model.RegionId;
 import java.time.Instant;
 
 /**
- * Decides one topic of a batch. A decider keeps nothing from one batch to the next, so a caller
+ * Makes the engine's decisions about one subject, such as keys or imports. A decider keeps nothing from one batch to the next, so a caller
  * creates one where it needs it, and passes on its own context.
  */
 public interface Decider {
@@ -23,7 +23,7 @@ public interface Decider {
     return context().changes();
   }
 
-  /** Includes the changes of this batch so far. */
+  /** Returns the cluster state, including the changes of this batch so far. */
   default ClusterState state() {
     return changes().state();
   }

@@ -20,6 +20,9 @@ public record HoldDecider(DecisionContext context) implements Decider {
     return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());
   }
 
+/** Adds a hold, and returns its id. Idempotent.
+ * @throws RefusedException if the account has no such image, or {@link HoldRules#requireAllowed} refuses the hold
+ */
   public String add(AccountId account, CatalogCommand.AddHold request) {
     Image image = own(account, request.imageId());
     for (Hold hold : Hold.on(state(), image.imageId())) {
@@ -46,6 +49,9 @@ public record HoldDecider(DecisionContext context) implements Decider {
     return hold.holdId();
   }
 
+/** Removes a hold, and returns its id.
+ * @throws RefusedException if the account has no such image, with {@code NOT_FOUND} for an unknown hold, or with {@code NOT_PERMITTED} if a scoped access key did not add the hold
+ */
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
     Image image = own(account, request.imageId());
     Hold hold =
@@ -68,7 +74,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
               hold.holdId());
     }
     end(hold);
-    // A failed copy that was replaced has stayed only for its holds, so it goes with the last one.
+    // A failed and replaced copy is kept only for its holds, so delete it with the last hold.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
         && new NamedVersions(state(), image.version().nameId()).replacement(image).isPresent()) {
@@ -83,7 +89,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes the image of a cancelled copy. A held one stays as failed, because disks name its id.
+   * Removes the image of a cancelled copy. An image with holds is kept and marked as failed, because linked disks refer to its id.
    */
   void cancelled(Image image) {
     if (Hold.on(state(), image.imageId()).isEmpty()) {

@@ -66,7 +66,9 @@ public final class ImportDecider implements Decider {
     return context;
   }
 
-  /** Starts the job that the import needs, if it needs a new one. */
+  /** Starts the job that the import needs, if it needs a new one. 
+ * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request breaks a rule of imports or copies
+ */
   public ImportAnswer decide() {
     Optional<CopyJobId> earlier = jobs().accepted(account, request.requestToken(), request);
     ImportComparison comparison = new ImportComparison(state(), account, request, this::isInScope);
@@ -157,11 +159,11 @@ public final class ImportDecider implements Decider {
     }
   }
 
-  /** Joins the copy that runs, or starts one. The rules of copies refuse another key. */
+  /** Copies the version from another region instead of uploading it, or joins a running copy. {@link CopyRules} refuses the request if that copy uses another encryption key. */
   private ImportAnswer copy(ImportComparison comparison, ImportVerdict verdict) {
     Image source = verdict.image().orElseThrow();
     if (hasScope() && request.disks().isEmpty()) {
-      // Such a key may not start or follow copies, but it may fill the version from its file.
+      // A scoped access key may not start or follow copies, but it may upload the version.
       return comparison.answer(ImportVerdict.of(Outcome.DISKS_NEEDED));
     }
     CopyPlan plan;
@@ -202,7 +204,7 @@ public final class ImportDecider implements Decider {
         .build();
   }
 
-  /** The token has created this job before. If that was an upload, the request continues it. */
+  /** Answers a repeated request with the job that its token has created. If that job is an upload, the request continues it. */
   private ImportAnswer repeated(ImportComparison comparison, CopyJobId job) {
     boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();
     return answer(comparison, ImportVerdict.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);

@@ -111,7 +111,7 @@ record ImportJobs(DecisionContext context) implements Decider {
         plan.version());
   }
 
-  /** A seeded disk counts as a copy of the original, so each of the two can repair the other. */
+  /** Describes the content of an imported disk. A seeded disk counts as a copy of the original, so each of the two can repair the other. */
   private JobFactory.Content content(ImportPlan plan, int position) {
     ImportRequest.Disk disk = plan.disks().get(position);
     Optional<Snapshot> original =
@@ -124,7 +124,7 @@ record ImportJobs(DecisionContext context) implements Decider {
         original.map(Snapshot::origin));
   }
 
-  /** The rule forgets its job, so that it copies again if the import fails. */
+  /** Cancels or deletes the image that a seed replaces. The replication rule forgets its copy job, so that it copies again if the import fails. */
   private void replace(Image old) {
     Version version = Version.of(state(), old.version());
     if (version.copyTo(old.region()).isPresent()) {

@@ -30,6 +30,9 @@ import java.util.Optional;
  * already are in the requested state.
  */
 public record JobControl(DecisionContext context) implements Decider {
+/** Applies the action to the job's chosen targets, and returns the job's id.
+ * @throws RefusedException with {@code NOT_FOUND} if the job has no target in the region, or {@code CONFLICT} if no target allows the action now. A resume or retry can also be refused like a new copy
+ */
   public String control(CopyJob known, Command.ControlJob control) {
     CopyJob job = control.action() == Command.Action.RETRY ? withRepairedSource(known) : known;
     List<TargetCopy> chosen = chosen(job, control.region());
@@ -56,7 +59,7 @@ public record JobControl(DecisionContext context) implements Decider {
     return job.jobId().value();
   }
 
-  /** A repair gives the source image other snapshots with the same plain bytes. */
+  /** Points the job to the current snapshots of its source image, because a repair gives the source image other snapshots with the same plain bytes. */
   private CopyJob withRepairedSource(CopyJob job) {
     CopyJob current =
         job.sourceImage()

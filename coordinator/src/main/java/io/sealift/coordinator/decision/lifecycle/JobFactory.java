@@ -193,7 +193,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 Hubs.hop(state(), job, target.region())));
   }
 
-  /** Deletes a failed or lost image that a new one replaces, unless a disk still needs it. */
+  /** Deletes a failed or lost image that a new one replaces, unless a linked disk still needs it. */
   void replace(Image vacant) {
     if (Hold.on(state(), vacant.imageId()).isEmpty()) {
       new ImageRemoval(context).delete(vacant, CatalogCommand.Retention.DELETE);
@@ -266,9 +266,9 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * What a new snapshot will hold.
+   * The size, digest and format of a new snapshot's data.
    *
-   * @param origin empty for new content
+   * @param origin the first snapshot that had this content; empty for new content
    */
   record Content(
       SnapshotGeometry geometry,
@@ -320,8 +320,9 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the job of an earlier request with this token. Refuses the token if the parameters
-   * differ.
+   * Returns the job of an earlier request with this token. 
+ *
+ * @throws RefusedException with {@code TOKEN_REUSED} if that request had other parameters
    */
   public Optional<CopyJobId> accepted(AccountId account, String token, Object request) {
     Optional<AcceptedRequest> before =

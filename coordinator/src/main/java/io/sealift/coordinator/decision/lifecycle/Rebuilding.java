@@ -26,6 +26,9 @@ import java.util.Optional;
  * the agent's look at the store and the decision must still be known as garbage.
  */
 public record Rebuilding(DecisionContext context) implements Decider {
+/** Checks a request for a rebuild, and returns its region.
+ * @throws RefusedException if the caller is no administrator or the region is unknown, or with {@code CONFLICT} if the region is being rebuilt or awaits its comparison after a restore
+ */
   public static RegionId allowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();
@@ -47,7 +50,7 @@ public record Rebuilding(DecisionContext context) implements Decider {
     return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of(), false);
   }
 
-  /** Starts a rebuild if a key can be used again that an earlier one needed. */
+  /** Starts another rebuild if an earlier one has skipped snapshots because of a key that is usable now. */
   public void readUnread(RegionId region) {
     ClusterState state = state();
     UnreadSnapshots unread = UnreadSnapshots.of(state, region);

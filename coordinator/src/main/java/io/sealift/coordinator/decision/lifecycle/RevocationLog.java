@@ -13,7 +13,7 @@ import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Writes the decisions of users into the {@link Revocations}, so that no restore forgets them. */
+/** Records revoked access keys, ended shares and withdrawn versions in the {@link Revocations}, so that no restore forgets them. */
 public record RevocationLog(DecisionContext context) implements Decider {
   /** Notes that an access key was disabled or deleted, or that it was enabled again. */
   public void accessKey(String id, boolean revoked) {
@@ -25,11 +25,11 @@ public record RevocationLog(DecisionContext context) implements Decider {
     note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
   }
 
-  /** Call it while the version is withdrawn: after its withdrawal, or before the end of that. */
+  /** Records that a version was withdrawn, or that its withdrawal ends. The version must be in the withdrawn state during the call. */
   public void version(VersionId id, boolean revoked) {
     for (NameRecord.Withdrawn withdrawn : NameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
-        // One statement for all numbers, because a withdrawal is of the build.
+        // Always hashes version number 1, because a withdrawal covers the build under any number.
         byte[] statement =
             id.nameId()
                 .version(1)
@@ -63,8 +63,7 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Follows the clock, so that a head office with older files does not count the same numbers
-   * again.
+   * Returns a stamp that is later than all in the list. It is based on the wall clock, so that a head office that was rolled back does not reuse stamps.
    */
   private DecisionStamp nextStamp(Revocations list) {
     DecisionStamp byClock =

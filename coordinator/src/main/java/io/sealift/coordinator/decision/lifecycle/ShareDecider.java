@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and announces each change. After a removal, the account sees
- * none of the named images. Otherwise the command is refused.
+ * Decides the commands about shares, and announces each change. The removal of a share is refused if the account could still see one of the images through a wider share.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
+/** Adds and removes shares, and returns the shared name, version or image id.
+ * @throws RefusedException if the owner has no such image, a receiver is invalid, or an image would have too many shares
+ */
   public String change(AccountId owner, NameCommand.ChangeShares command) {
     return change(ImageReference.requireOwn(state(), owner, command.image()), command);
   }
@@ -37,7 +39,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Optional<VersionId> version = reference.named(command.image());
     Subject subject = version.map(Subject::of).orElse(Subject.of(named.id()));
     List<Image> images = subject.images(state()).flatMap(id -> state().image(id).stream()).toList();
-    // A name takes the shares of its versions along, and both take those of their images.
+    // Removal cascades: from a name to the shares of its versions, and to those of their images.
     command.remove().forEach(name -> remove(subject, name));
     images.forEach(image -> changeImage(image, List.of(), command.remove()));
     for (String name : command.add()) {
@@ -50,6 +52,9 @@ public record ShareDecider(DecisionContext context) implements Decider {
     return version.map(VersionId::toString).orElse(named.id().name());
   }
 
+/** Ends a share at its receiver's request, and returns the name, version or image id.
+ * @throws RefusedException if the receiver cannot see the image, or with {@code INVALID} if it owns the image
+ */
   public String drop(AccountId receiver, String image) {
     ImageReference reference = ImageReference.require(state(), receiver, image);
     if (reference.named().id().account().equals(receiver)) {
@@ -60,7 +65,9 @@ public record ShareDecider(DecisionContext context) implements Decider {
         reference, new NameCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
   }
 
-  /** A request that names no account changes nothing, in any state of the image. */
+  /** Adds and removes the shares of one image, and returns the image's id. A request that names no account changes nothing, in any state of the image. 
+ * @throws RefusedException if {@link ImageRules#toShare} refuses the request
+ */
   public String changeImage(AccountId owner, CatalogCommand.ShareImage request) {
     Image image = ImageRules.toShare(state(), policy().catalog(), owner, request);
     Subject subject = Subject.of(image.imageId());
@@ -76,7 +83,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
             image.region().value(), image.imageId().value(), add, remove));
   }
 
-  /** Returns whether the share is new. */
+  /** Shares the subject with an account. Returns false if that share exists already. */
   private boolean add(Subject subject, AccountId owner, String name) {
     Share share =
         new Share(
@@ -89,7 +96,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
     return true;
   }
 
-  /** Also ends a suspended share, because the confirmation of a restore would bring it back. */
+  /** Ends the account's shares of the subject. That includes a suspended share, because the confirmation of a restore would bring it back. */
   private void remove(Subject subject, String account) {
     Share.withSuspended(state(), subject).stream()
         .filter(share -> share.account().value().equals(account))
@@ -102,7 +109,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends the shares without an image. No list shows them, and they would cover a later image of the
+   * Ends those shares of a name that no longer cover any image. No list shows them, and they would cover a later image of the
    * same name.
    */
   void endUnused(NameId nameId) {
@@ -111,7 +118,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
         .forEach(this::end);
   }
 
-  /** Must come before the removal of the image, because the events name its version. */
+  /** Ends all shares of an image. Must be called before the removal of the image, because the events name its version. */
   void endAll(ImageId imageId) {
     Share.withSuspended(state(), Subject.of(imageId)).forEach(this::end);
   }

@@ -30,7 +30,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * An agent of the snapshot's region has found damage.
+   * Marks a snapshot as damaged, after an agent of its region has found the damage.
    *
    * @param reason one line for users
    */
@@ -61,7 +61,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends the reports that the damage explains. They include those about the image's other disks,
+   * Removes the {@link Mismatch} reports about a snapshot that is healthy again. They include those about the image's other disks,
    * because a failed task does not always name one disk.
    */
   private void cured(SnapshotId id) {
@@ -92,7 +92,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Skips failed images, although they still name their disks. Such an image comes back only as a
+   * Returns the finished images that use the snapshot. Skips failed images, although they still name their disks. Such an image comes back only as a
    * whole, from a manifest.
    */
   private List<Image> imagesOf(SnapshotId id) {

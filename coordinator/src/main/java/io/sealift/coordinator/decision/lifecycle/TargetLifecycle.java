@@ -91,7 +91,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Replaces the tasks for the old source. The new one may list segments that are still missing.
+   * Replaces a target's tasks after a change of its source, which may list further segments.
    */
   void sourceChanged(TargetCopy target) {
     dropTasks(target.id());
@@ -111,7 +111,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    * Continues after some manifests became durable: with the remaining ones, or by completing the
    * target. Each manifest now names the snapshot's files, so the journal forgets the segments.
    *
-   * @return false, with nothing changed, if the region claims what the journal's disks cannot hold
+   * @return false, with nothing changed, if the region reports more data than a disk can hold
    */
   public boolean committed(TargetCopy target, List<CommittedSnapshot> manifests) {
     if (!manifests.stream()
@@ -169,7 +169,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends a target without a copy. After a restore, the target may have succeeded long ago. So it
+   * Fails a target, unless its region awaits its comparison. After a restore, the target may have succeeded long ago. So it
    * stays open until its region is compared, and its rights are checked again then.
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
@@ -178,7 +178,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
-  /** Ends a target without a copy, also before its region is compared. */
+  /** Fails a target, even if its region still awaits its comparison after a restore. */
   public void giveUp(TargetCopy target, FailureCode code, String reason) {
     end(target, new TargetState.CreateFailed(now(), code, reason, bytesDone(target)));
     target
@@ -187,6 +187,9 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     evaluateJob(target.jobId());
   }
 
+/** Cancels a target, and discards its snapshots.
+ * @throws RefusedException with {@code CONFLICT} if the target is partly committed and its region awaits its comparison after a restore
+ */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
       // The comparison has already counted some of the disks. If they were deleted now, it could
@@ -199,7 +202,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     evaluateJob(target.jobId());
   }
 
-  /** Includes unfinished segments, because users have already seen them as progress. */
+  /** Returns the copied bytes. Unfinished segments count, because users have seen them. */
   private long bytesDone(TargetCopy target) {
     return state().work().bytesDone(target, liveness()::bytesDone);
   }
@@ -271,7 +274,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
-  /** Counts the segments' traffic only now, so that it costs one record for each disk. */
+  /** Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting only now costs one journal record for each disk. */
   private void removeSegments(SnapshotId snapshotId) {
     long received = RegionTraffic.uncounted(state(), snapshotId);
     if (received > 0) {

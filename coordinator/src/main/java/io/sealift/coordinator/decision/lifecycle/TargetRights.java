@@ -144,7 +144,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
                 FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
   }
 
-  /** Only a key's owner may learn its name. */
+  /** Returns why the key is unusable, if it is. The text has its alias only for its owner. */
   private Optional<Loss> ofUnusableKey(KeyReference reference, boolean isOwn) {
     return state
         .unusable(reference)

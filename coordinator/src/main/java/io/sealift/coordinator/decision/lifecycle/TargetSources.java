@@ -20,11 +20,11 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Changes where an open target reads. It keeps its finished segments, because its region has
+ * Switches an unfinished target to another source. The target keeps its finished segments, because its region has
  * checked them against the digest.
  */
 public record TargetSources(DecisionContext context) implements Decider {
-  /** How many copies are compared, so that a decision takes no longer with more. */
+  /** The most copies that are considered as a source, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
   /**
@@ -64,7 +64,7 @@ public record TargetSources(DecisionContext context) implements Decider {
               .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))
               .toList();
       if (sources.size() == copies.size()) {
-        // The settings may hide more on the new route than on the old one.
+        // The settings may demand a more private transfer mode on the new route than on the old.
         Transfer setting = policy().catalog().transfer(target.account(), region, target.region());
         boolean isAllowed = target.transfer().refusalUnder(setting).isEmpty();
         lifecycle().sourceChanged(read(isAllowed ? target : target.withTransfer(setting), sources));
@@ -74,7 +74,7 @@ public record TargetSources(DecisionContext context) implements Decider {
     return false;
   }
 
-  /** The best copy is first: with agents, not around the hub, in the same region, the oldest. */
+  /** Returns the possible sources of a disk, the best first. It prefers, in this order: a region with agents, a route that bypasses no hub, the target's own region, the oldest copy. */
   private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
     RegionId to = target.region();
     Snapshot disk = state().snapshot(id).orElseThrow();

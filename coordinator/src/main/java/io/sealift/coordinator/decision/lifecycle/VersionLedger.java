@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Keeps the records of versions in step with their images, and announces each change of a status.
  */
 public record VersionLedger(DecisionContext context) implements Decider {
-  /** Must follow the first record of an image in its version. Under a rule, a new version waits. */
+  /** Creates the record of the image's version, if the version is new. Must be called after the image was added to the state. Under a replication rule, a new version waits for its release. */
   public void entered(Image image) {
     entered(image, Optional.empty(), Optional.empty(), Optional.empty());
   }
@@ -74,8 +74,8 @@ public record VersionLedger(DecisionContext context) implements Decider {
     entered(
         image,
         of.label(),
-        of.importedFrom().filter(file -> isOwn),
-        of.importer().filter(key -> isOwn));
+        isOwn ? of.importedFrom() : Optional.empty(),
+        isOwn ? of.importer() : Optional.empty());
   }
 
   /** Adds a signature that was checked for this version, if the version has room for it. */
@@ -87,7 +87,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
         .ifPresent(changes()::put);
   }
 
-  /** Without a rule, a version is released when its first image becomes available. */
+  /** Updates the version after one of its images is finished. Without a replication rule, a version is released when its first image becomes available. */
   public void finished(Image image) {
     VersionId id = image.version();
     if (new NamedVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
@@ -104,8 +104,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Withdraws a new version that has a withdrawn build. Only imports and copies are refused for
-   * that: not a rebuild, an image from snapshots, or a new name.
+   * Withdraws a new version that has a withdrawn build. Imports and copies of such a build are refused, but a rebuild, an image from snapshots or a renaming can still create the version.
    */
   public void keepWithdrawn(VersionId id) {
     NameRecord record = NameRecord.of(state(), id.nameId());
@@ -118,7 +117,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Must follow the removal of an image from its version. A version ends with its last image. */
+  /** Updates a version after an image was removed from it. A version ends with its last image. */
   public void left(Image image) {
     VersionId id = image.version();
     countDeletion(image);
@@ -135,8 +134,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
       NameRecord record = NameRecord.of(state(), id.nameId());
       // The rule ends with the name's last image, because no user could see or stop it afterwards.
       // But a push key must not end the need for signatures by cancelling the first import.
-      NameRecord next =
-          new NameRecord(
+      NameRecord next = new NameRecord(
               id.nameId(),
               named.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
               record
@@ -155,7 +153,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Keeps a version's age if none of its images is that old, as after a refill. */
+  /** Stores a version's creation time if all its images are younger, for example because the oldest image was deleted or copied again. */
   public void existedAt(VersionId id, Instant time) {
     Version version = Version.of(state(), id);
     Instant first = version.createdAt().filter(time::isAfter).orElse(time);
@@ -170,7 +168,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Changes a status. Users hear when a version is ready, released or withdrawn. */
+  /** Changes a version's status. Emits an event when a version is ready, released or withdrawn. */
   public void move(Version version, Status to) {
     if (version.has(to)) {
       return;
@@ -207,12 +205,12 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Must follow a change of an image's boot facts, so that no site can undo it at its hosts. */
+  /** Advances the name's decision stamp after a change of an image's boot facts, so that no site can replay the old facts to its hosts. */
   public void changedBuild(Image image) {
     count(image.version().nameId(), 0);
   }
 
-  /** No entry is older than the first version's release, so most names need no record. */
+  /** Advances the name's decision stamp for a release. The release of version 1 is exempt, because no older signed entry could be replayed. So most names need no record. */
   private void countRelease(VersionId id) {
     if (Version.of(state(), id).has(Status.RELEASED)
         && (id.number() > 1 || NameRecord.of(state(), id.nameId()).decided().isPresent())) {
@@ -221,7 +219,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Only a deletion that can take a host back counts. Each count sends a page to every site of the
+   * Advances the name's decision stamp, but only for a deletion that can move hosts to an older version. Each new stamp sends a page of the view to every site of the
    * name, and retention deletes old versions all the time.
    */
   private void countDeletion(Image image) {

@@ -121,12 +121,8 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
     OlderVersions older = new OlderVersions(state);
     // After a stall, the older version is left out: one of its files may have caused it. So is an
     // image that is no longer shared.
-    Optional<SnapshotId> base =
-        snapshot
-            .base()
-            .filter(any -> target.transfer() != Transfer.FULL && !task.hasStalled())
-            .filter(id -> older.describe(target.account(), id).isPresent());
-    // An equal disk lacks only damaged blocks, and they cross whole.
+    Optional<SnapshotId> base = target.transfer() != Transfer.FULL && !task.hasStalled() ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent()) : Optional.empty();
+    // A base with the same digest needs no patch: only its damaged blocks are sent, in full.
     Optional<TransferTicket.Older> patched =
         base.flatMap(state::snapshot)
             .filter(
@@ -154,8 +150,7 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
   }
 
   /**
-   * A rule's patch serves many sites, and their links may be metered, so it pays on any link. But
-   * the importer of a disk that is stored uncompressed wants its lengths to say nothing.
+   * Returns the transfer mode. A replication rule's copy uses {@code COMPACT} instead of {@code AUTO}, because its patch serves many sites, and their links may be metered. A disk that is stored uncompressed is exempt, because compressed lengths would leak information about it.
    */
   private Transfer transfer(TargetCopy target, Snapshot disk) {
     return target.transfer() == Transfer.AUTO

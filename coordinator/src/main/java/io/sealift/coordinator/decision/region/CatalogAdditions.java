@@ -191,8 +191,7 @@ record CatalogAdditions(
   }
 
   /**
-   * After the backup, a retry or a repair may have given the image other disks. Its old target must
-   * not resume. Returns false if the target is not from a backup, and runs on.
+   * Fails the image's unfinished target from a restored backup, because a later retry or repair may have given the image other disks. Returns false if the target is not from a backup, and keeps running.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =
@@ -225,7 +224,8 @@ record CatalogAdditions(
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     boolean isNewVersion = state().names().images(version).isEmpty();
 
-    // A signature stays valid after a deletion, so a region could otherwise make it the latest.
+    // A deleted version returns as withdrawn. Its entry's signature is still valid, so a region
+// could otherwise make the version the latest.
     boolean wasDeleted =
         isNewVersion && version.number() <= NameRecord.of(state(), version.nameId()).deletedUpTo();
     Image image =
@@ -295,8 +295,7 @@ record CatalogAdditions(
   }
 
   /**
-   * An adopted entry may be forged, and a signature fits only its own number. So each is checked
-   * again. A rebuild does not know the rule, which must not release what the rule had refused.
+   * Restores the publishers' signatures, and verifies each again: an adopted entry may be forged, and a signature is valid for only one version number. Also restores the status "unsigned", so that a version which its rule had refused is not released.
    */
   private void restoreSignatures(
       VersionId id, CatalogEntry.OfImage described, boolean isNewVersion) {

@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  * administrator adopts it. Confined to the engine's thread.
  */
 final class EntryTrust implements Decider {
-  /** No cluster gets this far by itself, and it leaves nine tenths of a name's numbers. */
+  /** The highest version number that an unsigned entry may claim. No real name reaches it, and a forged entry still leaves nine tenths of the numbers free. */
   private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
 
-  /** The clock of the lost server may have been wrong. */
+  /** How far in the future an unsigned entry may be dated. The clock of the lost server may have been wrong. */
   private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
 
   private final DecisionContext context;
@@ -48,7 +48,7 @@ final class EntryTrust implements Decider {
     return context;
   }
 
-  /** Returns the administrator's list without the ids that were found. */
+  /** Returns the entry ids that the administrator wants to adopt and that were not found yet. */
   List<String> adopt() {
     return adopt;
   }
@@ -62,7 +62,7 @@ final class EntryTrust implements Decider {
     return foundUnsigned;
   }
 
-  /** Returns the line that a report has if it lists unsigned entries. */
+  /** Returns the line of the rebuild's report that explains how to adopt unsigned entries. */
   String advice() {
     return Remedy.of(
             "if you trust this region, adopt them all",

@@ -21,7 +21,7 @@ record InterruptedTargets(DecisionContext context) implements Decider {
   /**
    * Fails the target.
    *
-   * @param missing a disk that the store cannot give, even if the journal knows its manifest
+   * @param missing a disk that is missing or unreadable in the store, even if the journal knows its manifest
    */
   void end(TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
     ClusterState state = state();

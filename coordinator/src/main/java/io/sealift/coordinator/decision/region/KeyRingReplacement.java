@@ -29,7 +29,9 @@ import java.util.stream.Stream;
  * ring, the region takes the next ring that an agent finds or creates.
  */
 public record KeyRingReplacement(DecisionContext context) implements Decider {
-  /** Returns the id of the operation that lists the lost keys and images. */
+  /** Accepts the loss, and returns the id of the operation that lists the lost keys and images.
+ *
+ * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the key ring is neither missing nor outdated */
   public String accept(AccountId account, RegionId region, Effect effect) {
     ClusterState state = state();
     new AccountResources(state, account).requireAdministrator();
@@ -63,7 +65,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
         .put(
             new KeyRingRecord(
                 region,
-                ring.ringId().filter(id -> !whole),
+                whole ? Optional.empty() : ring.ringId(),
                 Optional.of(now()),
                 Optional.empty(),
                 KeyRingRecord.of(state, region).storeKeys()));

@@ -18,11 +18,10 @@ import io.sealift.protocol.view.SiteImage;
 import java.util.Optional;
 
 /**
- * Notices that the journal has lost decisions, and then treats it as a restored backup. That gives
- * the journal a later time than the proof has, so no proof works twice.
+ * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof of a loss is a position that a coordinator or a site has seen, and that the journal lacks. The restore dates the journal later than that position, so a proof cannot be replayed.
  */
 public record LostState(DecisionContext context) implements Decider {
-  /** About 50 bits. Sites send the id each minute, so it is short. */
+  /** The length of a term's random id: about 50 bits. Sites send the id each minute, so it is short. */
   private static final int TERM_CHARACTERS = 10;
 
   /**
@@ -69,7 +68,7 @@ public record LostState(DecisionContext context) implements Decider {
             (key, entity) -> entity.ifPresentOrElse(changes()::put, () -> changes().remove(key)));
   }
 
-  /** Keeps a number from being used again, if a coordinator has signed the entry that names it. */
+  /** Keeps a version number from being used again, if a coordinator has signed the entry that names it. */
   public void numberSeen(ReportMessage.NumberSeen report) {
     if (!state().work().isRebuilding(report.region())
         || !new SignedImage(report.entry(), report.signature()).isSignedBy(context.signatures())) {

@@ -70,7 +70,7 @@ public record RebuildReports(DecisionContext context) implements Decider {
         && last.filter(rebuild.tally()::isNew).isEmpty();
   }
 
-  /** A dry run makes the same decisions, and keeps only their report. */
+  /** Runs one step of the comparison, and saves its progress. A dry run makes the same decisions, and keeps only their report. */
   private Operation compare(Operation operation, Consumer<StoreComparison> step) {
     Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
     Changes.Mark before = changes().mark();
@@ -98,7 +98,7 @@ public record RebuildReports(DecisionContext context) implements Decider {
     return further;
   }
 
-  /** Whether a lost journal's versions are still to come, when their keys are usable again. */
+  /** Whether the region's store has snapshots of a lost journal that can be added only when their keys are usable again. */
   private boolean awaitsKey(RegionId region) {
     return UnknownStore.isIn(state(), region)
         && !UnreadSnapshots.of(state(), region).keys().isEmpty();

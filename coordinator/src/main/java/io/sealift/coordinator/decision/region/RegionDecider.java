@@ -86,6 +86,9 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
   }
 
+/** Carries out a command about regions, and returns its outcome.
+ * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code INVALID} for bad settings, {@code AGENT_RUNS} if the machine to replace still runs, or {@code CONFLICT} if {@link RegionRemoval} forbids the loss
+ */
   public String decide(AccountId caller, RegionCommand command) {
     new AccountResources(state(), caller).requireAdministrator();
     if (command instanceof RegionCommand.AddRegion add) {
@@ -113,7 +116,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * The region then takes the first store that an agent offers, as a new one does. The same holds
+   * Prepares a region for a new machine. The region then takes the first store that an agent offers, as a new one does. The same holds
    * for its key ring, unless the new machine gets the old one from a backup.
    */
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
@@ -159,7 +162,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     tell("replaced", record.region());
   }
 
-  /** A host that still works reports again within an hour. */
+  /** Disables the access keys of the region's joined machines, and removes the reports of its hosts. A host that still works reports again within an hour. */
   private void forgetMachines(RegionId region) {
     JoinedKeys keys = new JoinedKeys(state(), region);
     keys.ids().forEach(id -> new RevocationLog(context).accessKey(id, true));
@@ -183,6 +186,9 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
   }
 
+/** Creates or uses a join token, and returns its region.
+ * @throws RefusedException if {@link JoinRules} refuses the command
+ */
   public String decide(AccountId caller, JoinTokenCommand command) {
     if (command instanceof JoinTokenCommand.CreateJoinToken create) {
       JoinTokens tokens = JoinRules.created(state(), caller, create, now());
@@ -207,7 +213,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Forgets all that the region has. Its agents get no further task, so its store stays as it is.
+   * Removes the region and all its records from the journal. Its agents get no further task, so its store stays as it is.
    */
   void remove(Region record) {
     RegionId region = record.region();

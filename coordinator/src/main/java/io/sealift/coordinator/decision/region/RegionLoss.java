@@ -135,7 +135,7 @@ record RegionLoss(DecisionContext context) implements Decider {
     return named.rule().map(rule -> KeptVersions.of(named, rule));
   }
 
-  /** Promises nothing if the copy needs a customer's key, and keys were lost. */
+  /** Whether a replication rule will copy the lost image again. False if keys were lost and the copy needs a customer's key. */
   private static boolean refills(KeptVersions kept, Image image, FailureCode loss) {
     RegionId region = image.region();
     KeyReference key =
@@ -146,7 +146,7 @@ record RegionLoss(DecisionContext context) implements Decider {
   }
 
   /**
-   * Adds the commands that the hosts of a replaced machine must repeat. A backup may know no host.
+   * Adds to the report the {@code image follow} commands that must be run again on a replaced machine. If no host is known, as may happen after a restore, it adds a general hint.
    */
   static Operation.Kind withCommandsOf(List<Follower> hosts, Operation.Kind losses) {
     Stream<String> commands =

@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 public final class RestoreMark {
   private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
 
-  /** Only the records that date the journal. */
+  /** A partial state with only the records from which the journal's start time is computed. */
   private final ClusterState beginnings = new ClusterState();
 
   private final Map<String, Entity> affected = new TreeMap<>();
@@ -89,7 +89,7 @@ public final class RestoreMark {
     return records;
   }
 
-  /** The same without a new key, so that no access key works. */
+  /** Returns the records that mark the restore and suspend all rights. Unlike {@link #records}, it adds no administrator key, so that no access key works. */
   Map<String, Optional<Entity>> suspension(Instant now, Optional<String> loss) {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     Consumer<Entity> put = entity -> records.put(entity.key(), Optional.of(entity));

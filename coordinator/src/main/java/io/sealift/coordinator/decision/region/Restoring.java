@@ -33,8 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Decides the two steps after the restore of a backup. Each region is compared with its store and
- * key ring, by itself. An administrator confirms the access keys and shares.
+ * Decides the two steps after the restore of a backup. Each region is compared with its store and key ring automatically. An administrator confirms the access keys and shares.
  */
 public record Restoring(DecisionContext context) implements Decider {
   private static final Duration RETRY = Duration.ofSeconds(30);
@@ -87,8 +86,9 @@ public record Restoring(DecisionContext context) implements Decider {
 
   /**
    * Gives back all suspended rights, except the named ones. Returns the time of the restore. A
-   * repetition changes nothing, and returns the present time.
-   */
+   * repetition changes nothing, and returns the present time. 
+ * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if an excepted right is unknown, or with {@code CONFLICT} if a repetition excepts a right that is not withdrawn
+ */
   public String confirm(AccountId caller, Command.ConfirmRestore command) {
     new AccountResources(state(), caller).requireAdministrator();
     Optional<Instant> since = HeldName.waitingSince(state());
@@ -143,7 +143,7 @@ public record Restoring(DecisionContext context) implements Decider {
     return since.get().toString();
   }
 
-  /** Refuses an exception that is neither suspended, nor withdrawn by a site's proof. */
+  /** Refuses an entry of {@code except} that is neither suspended, nor withdrawn by a site's proof. */
   private void requireKnown(List<String> except, List<Suspended> rights) {
     Set<String> unknown = new TreeSet<>(except);
     rights.forEach(right -> unknown.remove(right.name()));
@@ -177,8 +177,7 @@ public record Restoring(DecisionContext context) implements Decider {
   }
 
   /**
-   * A backup may hold a deletion that was cancelled later. So when agents may destroy keys again,
-   * owners first get the shortest waiting period to cancel it once more.
+   * Postpones scheduled key deletions to at least the shortest waiting period from now. The backup may contain a deletion that was cancelled later, so owners need time to cancel it again.
    */
   private void postponeDeletions(RegionId region) {
     if (Restore.isUnconfirmed(state())) {

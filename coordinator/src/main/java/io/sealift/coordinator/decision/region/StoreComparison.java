@@ -63,7 +63,7 @@ final class StoreComparison implements Decider {
     return tally;
   }
 
-  /** Returns the rebuild as far as it has come. */
+  /** Returns the rebuild with its progress so far. */
   Operation.Rebuild progress() {
     return ((Operation.Rebuild) operation.kind())
         .withTally(tally)
@@ -242,7 +242,7 @@ final class StoreComparison implements Decider {
     }
   }
 
-  /** The reason is ours, or quotes the region. */
+  /** Handles an unusable manifest. Any text of the region in the reason must be quoted already. */
   private void problem(ManifestProblem problem, String reason) {
     FailureCode code = problem.code();
     Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
@@ -296,7 +296,7 @@ final class StoreComparison implements Decider {
     tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
-  /** A store from a backup may have the disk that a repair has replaced, and lack the repair. */
+  /** Replaces a lost snapshot with the one from before its repair, which an old store may have. */
   private void takeOlderDisk(Snapshot lost) {
     inSamePlace(lost)
         .filter(other -> state().images().madeOf(other.snapshotId()).isEmpty())

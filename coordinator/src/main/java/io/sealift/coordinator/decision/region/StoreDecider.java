@@ -80,8 +80,9 @@ public record StoreDecider(DecisionContext context) implements Decider {
   /**
    * Gives a region another store after its own was lost. The images and snapshots of the lost store
    * get their final state. A rebuild makes them available again if that store is found. Returns the
-   * id of the operation that lists the lost images.
-   */
+   * id of the operation that lists the lost images. 
+ * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the store is not missing or the agents have found no other one
+ */
   public String replace(AccountId account, RegionId region) {
     new AccountResources(state(), account).requireAdministrator();
     StoreId found = found(region);

@@ -9,11 +9,10 @@ import io.sealift.coordinator.state.Suspended;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;
 
-/** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
+/** Checks the {@code except} list when a restore's confirmation is repeated. The command must not succeed if a listed right still works, because the user would believe that it is withdrawn. */
 record WithdrawnRights(ClusterState state) {
   /**
-   * Refuses a right that still works, and a right to an unknown object. The name is that of {@code
-   * Suspended}.
+   * Refuses a right that still works, and a right to an unknown object. The name has the format of {@link Suspended#name}.
    */
   void require(String name) {
     if (!isWithdrawn(name)) {
@@ -37,8 +36,7 @@ record WithdrawnRights(ClusterState state) {
     }
     return state
         .find(Account.class, Account.KIND + last)
-        .filter(account -> isUnshared(parts[0], name))
-        .isPresent();
+        .isPresent() && isUnshared(parts[0], name);
   }
 
   private boolean isUnshared(String object, String name) {

@@ -12,8 +12,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns a few damaged snapshots at each visit of a region, and all of them in turn. So a turn
- * stays short when a whole store is damaged. Confined to the engine's thread.
+ * Goes through a region's damaged snapshots in round-robin order, a few with each call. So a turn of the engine stays short even when a whole store is damaged. Confined to the engine's thread.
  */
 public final class DamagedInTurn {
   private static final int AT_ONCE = 20;

@@ -19,12 +19,11 @@ import java.util.Optional;
 /** Decides what follows when a target or a reader says that a region has sent wrong bytes. */
 public record FaultySources(DecisionContext context) implements Decider {
   /**
-   * For each snapshot and account, because an account can create access keys without end. The
-   * oldest report makes room, and its reporter can repeat it.
+   * The most mismatch reports for each snapshot and account, because an account can create any number of access keys. The oldest report is evicted, and its reporter can repeat it.
    */
   static final int MAX_REPORTS = 1_000;
 
-  /** Each change of the source adds a try, because the target itself may be too old for months. */
+  /** How often a task that needs an upgrade is tried before its source changes. Each change adds one try, because the target's own agent may be the outdated one, for months. */
   private static final int FEWEST_TRIES = 4;
 
   private static final int MOST_TRIES = 12;
@@ -49,7 +48,7 @@ public record FaultySources(DecisionContext context) implements Decider {
     }
   }
 
-  /** Reports the sources of a task. Returns whether its target continues from other ones. */
+  /** Reports the sources of a task as faulty. Returns whether its target continues from other ones. */
   public boolean leave(TargetCopy target, CopyTask task) {
     sources(target, task).forEach(source -> record(source, target.reporter()));
     return new TargetSources(context).takeAnother(target);
@@ -85,7 +84,7 @@ public record FaultySources(DecisionContext context) implements Decider {
         .toList();
   }
 
-  /** Names only an image that the target's account may see. */
+  /** Describes the source for a message. Names its image only if the target's account may see it. */
   private String name(TargetCopy target, Snapshot source) {
     return state()
         .imagesOf(source.snapshotId())

@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * the broken snapshot as its base. {@link TargetLifecycle} swaps the two when the copy is durable.
  */
 public record Repairs(DecisionContext context) implements Decider {
-  /** How many copies are compared, so that a decision takes no longer with more. */
+  /** The most copies that are considered as a source, to bound the time of one decision. */
   private static final int MAX_CANDIDATES = 200;
 
   public void startDue(List<Snapshot> damaged) {
@@ -72,7 +72,9 @@ public record Repairs(DecisionContext context) implements Decider {
     return passed.compareTo(pause) >= 0;
   }
 
-  /** Starts the repairs of an image now. Returns the ids of their jobs, separated by commas. */
+  /** Starts the repairs of an image now. Returns the ids of their jobs, separated by commas. 
+ * @throws RefusedException if the image or region is unknown, or with {@code CONFLICT} if the image is neither damaged nor lost, its store or key is unusable, or no source exists
+ */
   public String requested(AccountId account, HealthCommand.RepairImage request) {
     Image image =
         new AccountResources(state(), account)
@@ -160,9 +162,7 @@ public record Repairs(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the healthy copies that the region trusts. Without one, returns those that it has
-   * reported, and the damaged copies of a damaged snapshot: their bad blocks are probably others.
-   * The best copy is first: with agents, an open link, not tried for longest, in the same region.
+   * Returns the healthy copies that the region trusts. If there are none, returns the copies that it has reported as faulty and, for a damaged snapshot, the damaged copies, because their damage is probably in other blocks. The order prefers a region with agents, then a working link, then the least recently tried copy, then the same region.
    */
   private Stream<Snapshot> sources(Snapshot broken, Optional<RegionId> from) {
     Mismatch.Reporter reporter = Mismatch.Reporter.ofRegion(broken.account(), broken.region());

@@ -33,6 +33,9 @@ public record Scrubs(DecisionContext context) implements Decider {
   private static final int SNAPSHOTS_PER_STEP = 32;
   private static final int SKIPPED_PER_STEP = 1_000;
 
+/** Changes the interval and the rate of a region's scrub.
+ * @throws RefusedException with {@code INVALID} if either value is out of range
+ */
   public void set(RegionId region, RegionChange wanted) {
     Scrub scrub = Scrub.of(state(), region);
     long every = wanted.scrubEverySeconds().orElse(scrub.everySeconds());
@@ -47,7 +50,7 @@ public record Scrubs(DecisionContext context) implements Decider {
     changes()
         .ensure(
             new Scrub(
-                scrub.region(), every, rate, scrub.pass().filter(pass -> every > 0), scrub.last()));
+                scrub.region(), every, rate, every > 0 ? scrub.pass() : Optional.empty(), scrub.last()));
   }
 
   public void advance(RegionId region) {
@@ -66,16 +69,16 @@ public record Scrubs(DecisionContext context) implements Decider {
   /** Starts a new pass, unless the scrub is off or the region is empty. */
   public void startNow(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
-    state()
-        .health()
-        .oldest(region)
-        .filter(oldest -> scrub.everySeconds() > 0)
+    if (scrub.everySeconds() <= 0) {
+return;
+}
+state().health().oldest(region)
         .ifPresent(
             oldest ->
                 changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
-  /** A pass or a snapshot from the future was dated by a wrong clock, and must not delay a pass. */
+  /** Whether the next scrub pass is due. A pass or snapshot that a wrong clock has dated in the future must not delay it. */
   private boolean isDue(Scrub scrub, Instant due) {
     Instant recent = now().minusSeconds(scrub.everySeconds());
     boolean hasRun =
@@ -92,7 +95,7 @@ public record Scrubs(DecisionContext context) implements Decider {
     return now().plus(Duration.ofDays(1));
   }
 
-  /** Leaves out snapshots that are newer than the pass, but not those from the future. */
+  /** Returns the next snapshot to check. Skips snapshots that were created after the pass began, but not those that a wrong clock has dated in the future. */
   private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
     Optional<Snapshot> found = state().health().at(region, position);
     return found

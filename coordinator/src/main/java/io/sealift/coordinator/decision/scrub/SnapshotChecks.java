@@ -28,10 +28,10 @@ import java.util.Optional;
  * Only a check by an agent of the snapshot's own region makes it damaged.
  */
 public record SnapshotChecks(DecisionContext context) implements Decider {
-  /** Takes the place of a job's id in the tasks that follow from suspicions. */
+  /** The placeholder job id of the tasks that check suspected damage. */
   private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
 
-  /** Further suspicions are dropped, because another region could invent any number. */
+  /** The most open checks of suspected damage in a region. Further suspicions are dropped, because another region could invent any number. */
   private static final int SUSPICIONS_PER_REGION = 32;
 
   private static final String DAMAGED =
@@ -117,7 +117,8 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
       if (record(id, report).isEmpty()) {
         Instant started = verification.startedAt().orElse(operation.createdAt());
         passed(id, started);
-        // Only a user's check ends reports, because a hostile region passes every check.
+        // Only a user's verification clears mismatch reports. A scrub does not, because a hostile
+// region can claim to pass every check.
         Mismatch.of(state(), id).stream()
             .filter(mismatch -> !mismatch.since().isAfter(started))
             .forEach(mismatch -> changes().remove(mismatch.key()));

@@ -16,13 +16,13 @@ import io.sealift.protocol.message.ForeignText;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Notes and forgets the reports of an account's hosts. */
+/** Stores and removes the reports of the hosts that follow an account's images. */
 record FollowerDecider(DecisionContext context, AccountId account) implements Decider {
-  /** For one image in each region, so that one site's access key cannot crowd out other sites. */
+  /** The most hosts that follow one image. The limit is per region, so that one site's access key cannot crowd out other sites. */
   private static final int MOST_HOSTS = 200;
 
   /**
-   * For all images in each region: 2,500 reports without errors. A branch takes backups of 4 MiB.
+   * The total size of an account's host reports in one region: about 2,500 reports without errors. The reports are part of the backup, and a branch site accepts only backups up to 4 MiB.
    */
   private static final int MOST_BYTES = 512 << 10;
 
@@ -67,7 +67,7 @@ record FollowerDecider(DecisionContext context, AccountId account) implements De
         follower.bytes()
             - state().find(Follower.class, follower.key()).map(Follower::bytes).orElse(0L);
     if (added > 0 && state().counts().reportBytes(account, region) + added > MOST_BYTES) {
-      // No command can name the reports of a deleted image.
+      // Frees the reports about deleted images, because no command can remove them.
       Follower.of(state(), account).stream()
           .filter(host -> state().names().numbers(host.nameId()).findAny().isEmpty())
           .forEach(host -> changes().remove(host.key()));

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Moves {@code latest}. Under a rule, it moves only to a version that all required regions have,
+ * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code latest} moves only to a version that all required regions have,
  * unless they are absent for too long, or a user forces it.
  */
 public record Releases(DecisionContext context, NamedVersions named) implements Decider {
@@ -78,7 +78,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Takes the versions without a required signature out of the queue, and returns those that have
+   * Takes the versions without a required signature out of the release queue, and puts back those that have
    * got one.
    */
   void followSignatures() {
@@ -120,7 +120,10 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         .forEach(version -> ledger().move(version, Status.SKIPPED));
   }
 
-  /** With force, it does not wait for regions that lack the version. All other checks stay. */
+  /** Releases a version at a user's request, or ends its withdrawal.
+ *
+ * @param force true to release it although required regions lack it; all other checks still apply
+ * @throws RefusedException with {@code CONFLICT} if the version is unfinished, lacks a required signature or a required region, or a restore awaits its confirmation */
   public void release(Version version, boolean force) {
     boolean isUnsigned = !version.has(Status.RELEASED) && named.lacksSignature(version);
     if ((isUnsigned || !named.isFinished(version)) && version.has(Status.WITHDRAWN)) {
@@ -160,8 +163,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Allows a version's build again, under all its numbers. They may be deleted. Under a rule, they
-   * wait like new versions.
+   * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a replication rule, these versions wait like new versions.
    */
   void endWithdrawal(int number) {
     new RevocationLog(context).version(named.id().version(number), false);
@@ -222,6 +224,9 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
     }
   }
 
+/** Withdraws a version, and all other versions with the same build.
+ * @throws RefusedException with {@code CONFLICT} if {@code latest} would move to an incomplete version and {@code force} is false, or if an unsigned or unfinished version has the build of a valid one
+ */
   public void withdraw(Version version, boolean force) {
     for (Version equal : withdrawnWith(version)) {
       leave(equal, force);
@@ -236,7 +241,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
 
   /**
    * Returns all versions of the build. The oldest is first, so that the latest cannot step back to
-   * one of them. An importer can claim any digest, so a claim takes no finished version along.
+   * one of them. An importer can claim any digest, so withdrawing an unfinished version must not withdraw a finished one.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = named.equalTo(version);
@@ -263,7 +268,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Must precede the end of a version's release. Under a rule, {@code latest} must not move to an
+   * Prepares the move of {@code latest} before a released version is withdrawn or deleted. Under a rule, {@code latest} must not move to an
    * incomplete version.
    */
   void leave(Version version, boolean force) {
@@ -284,7 +289,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         && named.rollbackObstacles(version.id(), required()).isEmpty();
   }
 
-  /** Goes to the version that was the latest before, and skips it only if no region can use it. */
+  /** Lets {@code latest} fall back to the previous released version, and skips that version only if no region can use it. */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);
     if (earlier.stream().anyMatch(this::canFollowRollback)) {

@@ -41,8 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares what a rule wants with the images that exist, and releases, copies and deletes. It reads
- * only the state, so it misses nothing, and it changes nothing for a name at rest.
+ * Compares the versions that a replication rule wants with the images that exist, and then releases, copies and deletes. Like a Kubernetes controller it is level-triggered: it reads only the state, so it cannot miss an event, and it changes nothing once the state matches the rule.
  */
 public record Replicator(DecisionContext context) implements Decider {
   /**
@@ -52,7 +51,7 @@ public record Replicator(DecisionContext context) implements Decider {
 
   private static final int DELETED_AT_ONCE = 50;
 
-  /** Returns when to look at the name again. Empty if only a change of the name needs that. */
+  /** Applies the name's replication rule once. Returns the delay until the next run, or empty if none is needed until the name changes. */
   public Optional<Duration> advance(NameId id) {
     NamedVersions named = new NamedVersions(state(), id);
     if (named.rule().isEmpty()) {
@@ -87,7 +86,7 @@ public record Replicator(DecisionContext context) implements Decider {
     return waits ? Optional.of(PAUSE) : retention;
   }
 
-  /** Ends a wait on time, because the journal's reading of the clock can be minutes old. */
+  /** Journals each absence that has reached the rule's maximum wait. Otherwise a release would be late, because the journal's last clock reading can be minutes old. */
   private void noteLongAbsences(ReplicationRule rule) {
     rule.awaited(state()).stream()
         .flatMap(region -> RegionAbsence.onRouteTo(state(), region))

@@ -39,6 +39,9 @@ import java.util.stream.Stream;
 public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
   private static final String FIELD = "imageId";
 
+/** Carries out the command, and returns its outcome.
+ * @throws RefusedException if the command breaks a rule, for example with {@code NO_SUCH_IMAGE}, with {@code NOT_PERMITTED} for another account's image, or with {@code CONFLICT} if the version's status, a pin or a replication rule forbids it
+ */
   public String decide(NameCommand command) {
     if (command instanceof NameCommand.Replicate replicate) {
       return replicate(replicate.change());
@@ -96,7 +99,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Without a rule, no version waits for other regions, but an unsigned one waits for a user.
+   * Removes the name's replication rule. Afterwards no version waits for other regions, but an unsigned one waits for a user.
    * Running copies go on as ordinary jobs.
    */
   private String stop(NamedVersions named) {
@@ -188,7 +191,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
 
   /**
    * Withdraws a digest that no version has, because a restore can lose a withdrawal. It counts as a
-   * deleted version, for each kind of machine that the name's versions have.
+   * deleted version, for each combination of boot facts that the name's versions have.
    */
   private VersionId withdrawUnknown(NamedVersions named, ImageDigest digest) {
     VersionId id = Numbering.next(state(), named.id());
@@ -257,7 +260,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * A name without a number must have a single version. Otherwise a repeated command would delete
+   * Returns the versions to delete. Unless all are wanted, a name without a number must have a single version. Otherwise a repeated command would delete
    * the next one.
    */
   private static List<Version> chosen(ImageReference reference, boolean all) {
@@ -280,7 +283,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return versions;
   }
 
-  /** Otherwise a repeated deletion would take the next version with this digest. */
+  /** Refuses a digest that several versions have. Otherwise a repeated deletion would take the next version with this digest. */
   private static void requireSingle(NamedVersions named, ImageDigest digest) {
     List<String> versions =
         named.withDigest(digest).map(version -> version.id().toString()).toList();

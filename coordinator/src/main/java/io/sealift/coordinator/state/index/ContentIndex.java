@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * their sketches. Each search returns a limited number, so it takes no longer with more snapshots.
  */
 public final class ContentIndex {
-  /** Enough to find a disk that shares a fifth of its data, in 97 of 100 cases. */
+  /** How many samples of a sketch are indexed: enough to find a disk that shares a fifth of its data, in 97 of 100 cases. */
   private static final int INDEXED_SAMPLES = 32;
 
   /** The newest snapshots that a search returns for each sample. Rare samples find the old ones. */
@@ -32,7 +32,7 @@ public final class ContentIndex {
 
   private record Sample(AccountId account, RegionId region, int number, int value) {}
 
-  /** Without an account, the key of the snapshots of all accounts. */
+  /** The index key of a region's snapshots with one digest. An empty account means all accounts. */
   private record Content(Optional<AccountId> account, RegionId region, DiskDigest digest) {}
 
   private record Entry(Instant createdAt, SnapshotId id) implements Comparable<Entry> {

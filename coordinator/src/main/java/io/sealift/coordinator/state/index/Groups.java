@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Changes maps of collections that contain no empty collection. */
+/** Operations on multimaps: maps from a key to a group of values. Empty groups are removed. */
 final class Groups {
   private Groups() {}
 

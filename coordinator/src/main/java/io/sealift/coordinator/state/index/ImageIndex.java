@@ -54,8 +54,9 @@ public final class ImageIndex {
     SHARED
   }
 
-  // The status here ignores the region's store and key ring. Otherwise their loss would move every
-  // image of the region to another shelf.
+  // The key of a bucket of images.
+// The status here ignores the region's store and key ring. Otherwise their loss would move every
+  // image of the region to another bucket.
   private record Shelf(AccountId viewer, Relation relation, ImageStatus status) {}
 
   /** The statuses of the images that need the region's store and key ring. */
@@ -89,7 +90,7 @@ public final class ImageIndex {
   private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
-  /** The shelves of the images with an unusable key or a withdrawn version. */
+  /** The bucket status of each image with an unusable key or a withdrawn version. */
   private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
 
   ImageIndex(ClusterState state) {
@@ -200,7 +201,7 @@ public final class ImageIndex {
     image.snapshots().forEach(snapshot -> Groups.removeAdded(users, snapshot, image.imageId()));
   }
 
-  /** A shelf may appear twice. That does no harm, because shelves are sets. */
+  /** Returns the buckets that list the image. A duplicate does no harm, because buckets are sets. */
   private List<Shelf> shelves(Image image, ImageProfile profile) {
     ImageStatus status =
         otherStatuses.getOrDefault(image.imageId(), ImageStatuses.own(image, profile));
@@ -254,7 +255,7 @@ public final class ImageIndex {
     return regions.getOrDefault(region, Map.of());
   }
 
-  /** Returns the statuses of the shelves that hold the images of these statuses. */
+  /** Returns the statuses of the buckets that hold the images of these statuses. */
   private Collection<ImageStatus> stored(RegionId region, Collection<ImageStatus> statuses) {
     EnumSet<ImageStatus> stored = EnumSet.noneOf(ImageStatus.class);
     stored.addAll(statuses);

@@ -100,7 +100,7 @@ public final class ProtectionIndex {
     return sum(images.getOrDefault(region, Map.of()), owners);
   }
 
-  /** Counts such disks, also those that belong to no image. */
+  /** Counts these accounts' snapshots without Vault's protection, including those without an image. */
   public long unprotectedSnapshots(RegionId region, Predicate<AccountId> owners) {
     return sum(snapshots.getOrDefault(region, Map.of()), owners);
   }

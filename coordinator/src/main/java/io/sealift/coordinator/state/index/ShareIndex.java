@@ -62,7 +62,9 @@ public final class ShareIndex {
 
   /**
    * Returns the rights that a ticket needs from shares. They are those of the widest share, because
-   * no narrower one can outlive it. Refuses a reader without a share.
+   * no narrower one can outlive it. 
+ *
+ * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no share
    */
   public Set<Right> rights(AccountId reader, Image image) {
     return image.account().equals(reader)

@@ -91,9 +91,11 @@ public final class SnapshotIndex {
    * was copied alone, within its own region. Only then does it get a profile when it is created.
    */
   public Optional<SnapshotId> takenOf(Snapshot snapshot) {
-    return source(snapshot)
-        .filter(id -> !ofCopiedImages.contains(snapshot.snapshotId()))
-        .filter(id -> state.find(SnapshotProfile.KIND + snapshot.snapshotId()).isPresent());
+    Optional<SnapshotId> source = source(snapshot);
+if (source.isEmpty() || ofCopiedImages.contains(snapshot.snapshotId()) || state.find(SnapshotProfile.KIND + snapshot.snapshotId()).isEmpty()) {
+return Optional.empty();
+}
+return source;
   }
 
   /** Returns the source of a copy within its own region. */

@@ -25,7 +25,7 @@ final class SortedChunks<T> extends AbstractCollection<T> {
 
   private final Comparator<T> order;
 
-  /** No chunk is empty. */
+  /** The items in order, split into short lists like the leaves of a B+ tree. No chunk is empty. */
   private final List<List<T>> chunks = new ArrayList<>();
 
   private int size;

@@ -100,10 +100,10 @@ public final class StackIndex {
 
   /** Returns when the stack's timeout is over; empty if it would end no copy. */
   public Optional<Instant> deadline(Stack stack) {
-    return stack
-        .timeoutMinutes()
-        .filter(minutes -> !underTimeout(stack).isEmpty())
-        .map(minutes -> acceptedAt(stack).plus(Duration.ofMinutes(minutes)));
+    if (stack.timeoutMinutes().isEmpty() || underTimeout(stack).isEmpty()) {
+return Optional.empty();
+}
+return Optional.of(acceptedAt(stack).plus(Duration.ofMinutes(stack.timeoutMinutes().get())));
   }
 
   private Instant acceptedAt(Stack stack) {

@@ -76,7 +76,7 @@ public final class StateCounts {
     return Collections.unmodifiableMap(targets);
   }
 
-  /** Counts damaged and lost images too: they need their key to be checked or found again. */
+  /** Counts the finished images that use a key. That includes damaged and lost ones, because they need their key to be checked or found again. */
   public long finishedImages(KeyReference key) {
     return images.getOrDefault(key, 0L);
   }

@@ -68,8 +68,7 @@ public final class UsageIndex {
   }
 
   /**
-   * Returns a row for each account and region with data or a quota, ordered by both. Not for
-   * decisions.
+   * Returns a row for each account and region with data or a quota, ordered by both. It scans all rows, so the engine's decisions must not call it.
    */
   public List<StorageUsage> all() {
     return Stream.concat(

@@ -87,7 +87,7 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
         .map(key -> key.describe(ring.region()));
   }
 
-  /** Returns the ring with the changes of state that it has missed. */
+  /** Returns the ring, updated with the key states that are newer in the journal. */
   KeyRing withStates(KeyRing ring) {
     KeyRing changed = ring;
     for (KeyKnown known : keys) {
@@ -120,7 +120,7 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
    * Returns the ring without the keys that are past their waiting period. The journal must show the
    * same deletion, because a ring from a backup may hold one that was cancelled.
    *
-   * @param certain a time that has certainly come
+   * @param certain a lower bound of the current time
    */
   KeyRing withoutExpired(KeyRing ring, Instant certain) {
     KeyRing changed = ring;
@@ -137,7 +137,7 @@ record ExpectedRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring with a successor for each newest version that was given up. The numbers of
+   * Returns the ring with a new version for each key that has lost its newest version for good. The numbers of
    * lost versions stay empty.
    */
   KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {

@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  *     missing
  */
 record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
-  /** For all descriptions together. A file that is too long could no longer be read. */
+  /** The maximum length of all key descriptions together. A file that is too long could no longer be read. */
   static final int MAX_CHARACTERS = 2 << 20;
 
   /**
-   * Destroyed keys count, because their ids stay. They take at most 40 MB, all living keys 60 MB,
+   * The most keys that a ring may ever have. Destroyed keys count, because their ids stay. They take at most 40 MB, all living keys 60 MB,
    * and descriptions 13 MB. So the file stays below the 128 MiB that agents read.
    */
   static final int MAX_KEYS_EVER = 1_000_000;
@@ -94,7 +94,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   /**
-   * Derived from a key that never leaves the ring, so all agents of the region have the same one.
+   * Returns the signer of the ring's backups. It is derived from a key that never leaves the ring, so all agents of the region have the same one.
    */
   BackupSigner backupSigner() {
     return BackupSigner.derived(

@@ -18,7 +18,7 @@ final class KeyRingBucket implements RingFiles {
   static final String PREFIX = SharedFiles.KEYS;
   private static final Duration KEPT = Duration.ofSeconds(30);
 
-  /** Threads that waited for a failed request do not repeat it one after the other. */
+  /** How long reads fail fast after a failure, so that waiting threads do not each repeat the request. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private record Read(Optional<Content> content, Instant until) {}
@@ -62,7 +62,7 @@ final class KeyRingBucket implements RingFiles {
     try {
       return files.replace(PREFIX + name, expected.map(Content::version), bytes);
     } catch (StoreException e) {
-      // No pause, because the bucket may refuse only writes.
+      // Do not pause reads, because the bucket may refuse only writes.
       throw KmsException.unwritable(String.valueOf(e.getMessage()));
     }
   }

@@ -64,7 +64,7 @@ public final class KeyRingCopy {
    * Reads a ring while its agents work, and changes nothing. Also finds a ring that has not moved
    * into the bucket yet.
    *
-   * @throws IOException if the ring does not open, or its place does not answer
+   * @throws IOException if the ring does not open, or its location is unavailable
    */
   public static Optional<KeyRingCopy> find(KeyRingPlace place) throws IOException {
     try {
@@ -84,12 +84,14 @@ public final class KeyRingCopy {
     }
   }
 
-  /** Fails if there is no ring. */
+  /** Like {@link #find}, for a key ring that must exist.
+ * @throws IOException if there is no ring, or it does not open */
   public static KeyRingCopy read(KeyRingPlace place) throws IOException {
     return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
   }
 
-  /** The opposite of {@link #files}. Uses the place's outer key. */
+  /** Opens the result of {@link #files}, with the location's external master key if necessary.
+ * @throws IOException if the files are damaged, or the password or key does not open them */
   public static KeyRingCopy of(Map<String, byte[]> files, KeyRingPlace place) throws IOException {
     return new KeyRingCopy(
         files.getOrDefault(RING, new byte[0]).clone(),
@@ -104,7 +106,7 @@ public final class KeyRingCopy {
         : Map.of(RING, sealed.clone(), PASSWORD, RingPasswords.text(passwords));
   }
 
-  /** Changes with the ring's file, and reveals nothing of it. */
+  /** Returns a short hash of the ring's encrypted file, to detect changes. */
   public String state() {
     return Hashes.shortName(sealed);
   }
@@ -142,9 +144,10 @@ public final class KeyRingCopy {
   }
 
   /**
-   * Brings back what the ring in the place lacks, and removes nothing from it. A ring that no
-   * password opens is renamed. Agents may run meanwhile.
-   */
+   * Restores the keys and versions that the ring at this location lacks, and removes nothing from it. A ring that no
+   * password opens is renamed. Agents may run meanwhile. 
+ * @throws IOException if the location is unavailable, or Vault does not open the ring there and the backup was made without Vault
+ */
   public Restored restoreTo(KeyRingPlace place, Instant now) throws IOException {
     try {
       return restore(place, now);
@@ -171,7 +174,9 @@ public final class KeyRingCopy {
       found = open(present, all, place);
       if (usesFile) {
         place.passwords().write(all);
-        found.ifPresent(unused -> changes.add("restored its password"));
+        if (found.isPresent()) {
+changes.add("restored its password");
+}
       } else if (found.isPresent()) {
         files.write(RING, file, format(place).seal(found.get(), place.passwords()));
         changes.add("sealed it under its new password");
@@ -179,7 +184,7 @@ public final class KeyRingCopy {
     }
     if (found.isEmpty()) {
       if (OuterKey.hasSealed(present) && !OuterKey.hasSealed(sealed)) {
-        // Nothing shows that the settings name the right key in Vault.
+        // The ring may be intact, and only the Vault key in the settings wrong. So keep the ring.
         throw new IOException(
             "Vault does not open the key ring in %s: check keys.vault.key; if the ring is damaged, move it away"
                 .formatted(place));
@@ -222,7 +227,7 @@ public final class KeyRingCopy {
     }
   }
 
-  /** A damaged file has lines with control characters, or with bytes that are no text. */
+  /** Whether the line can be a password. A damaged password file has lines with control characters, or with bytes that are no text. */
   private static boolean isPassword(String line) {
     return line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0xFFFD);
   }

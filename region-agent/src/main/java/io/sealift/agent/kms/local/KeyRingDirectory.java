@@ -64,8 +64,8 @@ final class KeyRingDirectory implements RingFiles {
         throw new IOException("the file is too long");
       }
       content = new Content(Files.readAllBytes(file), stamp);
-      // The agent that wrote the file may have died before this step. If a power cut then removed a
-      // new key, all data sealed under it would be lost.
+      // Sync the directory, because the writer may have crashed before it did. If a power cut then
+// removed a new key, all data sealed under it would be lost.
       isDurable = Directories.syncIfWritable(directory);
       known.put(name, content);
     }

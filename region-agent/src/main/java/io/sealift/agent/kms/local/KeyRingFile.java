@@ -50,7 +50,7 @@ final class KeyRingFile {
     return newest != null && newest.isUnder(password);
   }
 
-  /** Lets {@link #seal} use this password without stretching. It stretches any other new one. */
+  /** Lets {@link #seal} skip key stretching for this random password. Any other new password is stretched. */
   void prepareFor(DrawnPassword password) {
     newest = PasswordSeal.draw(password, random);
   }
@@ -71,7 +71,7 @@ final class KeyRingFile {
       throws IOException, GeneralSecurityException, KmsException {
     byte[] plain = OuterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
     try {
-      // An unknown field may limit a key, and the next change would drop it.
+      // Reject unknown fields: one may restrict a key, and the next write would drop it.
       return PeerJson.readWhole(plain, KeyRing.class);
     } catch (NewerReleaseException e) {
       throw refusal(e);

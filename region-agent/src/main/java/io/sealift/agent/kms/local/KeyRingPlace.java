@@ -38,7 +38,7 @@ public final class KeyRingPlace {
   private final InstantSource clock;
   private volatile @Nullable RingFiles files;
 
-  /** Reads nothing yet. The clock must not jump. */
+  /** Creates the location without accessing it. The clock must be monotonic. */
   public KeyRingPlace(
       KeySettings settings, Store store, MeterRegistry meters, InstantSource clock) {
     this(
@@ -72,7 +72,7 @@ public final class KeyRingPlace {
         : Optional.of("without Vault, its key ring cannot be shared in the bucket");
   }
 
-  /** For a command, which has no metrics. */
+  /** Creates the location for a command, which has no metrics. */
   public static KeyRingPlace of(KeySettings settings, Store store) {
     return new KeyRingPlace(settings, store, new SimpleMeterRegistry(), new SteadyClock());
   }
@@ -124,7 +124,7 @@ public final class KeyRingPlace {
     return whyNotShared(bucket.isPresent(), hasVault).isEmpty() ? bucket.orElseThrow() : directory;
   }
 
-  /** The ring's place before it moves into the bucket. */
+  /** Returns the local directory, where the ring is before it moves into the bucket. */
   KeyRingPlace local() {
     return new KeyRingPlace(Optional::empty, directory, passwords, outer, clock);
   }
@@ -147,7 +147,7 @@ public final class KeyRingPlace {
   }
 
   /**
-   * Whether a password may open this file. Anyone with an old backup could write such a ring into
+   * Whether a password may open this file. Never in a bucket, because anyone with an old backup could write such a ring into
    * the bucket.
    */
   boolean takesPassword(byte[] sealed) throws KmsException {

@@ -19,7 +19,7 @@ public record KeySettings(
     Optional<String> credential,
     Optional<String> command,
     Optional<VaultSettings> vault) {
-  /** A ring with its password beside it. */
+  /** Returns the settings of a key ring with its password file in the same directory. */
   public static KeySettings in(Path directory) {
     return new KeySettings(
         directory,

@@ -31,8 +31,8 @@ public final class KnownKeys {
     this.ring = KeyRingAccepted.none(region);
   }
 
-  /** Takes a directive. Ignores those about other regions. */
-  public synchronized void heard(KeyRingAccepted accepted) {
+  /** Applies a directive about the key ring, unless it is for another region. */
+public synchronized void heard(KeyRingAccepted accepted) {
     if (accepted.region().equals(region)) {
       ring = accepted;
       newer.remove(accepted.key());
@@ -41,7 +41,7 @@ public final class KnownKeys {
     }
   }
 
-  /** Takes a directive. Ignores those about other regions. */
+  /** Applies a directive about a key, unless it is for another region. */
   public synchronized void heard(KeyKnown key) {
     newer.remove(key.key());
     if (key.description().region().equals(region)) {
@@ -51,7 +51,7 @@ public final class KnownKeys {
   }
 
   /**
-   * Names the ring that the region had before. Until a directive names a ring, this one wraps and
+   * Sets the key ring that the region had before the agent's restart. Until a directive names a ring, this one wraps and
    * unwraps, but no key is rotated or destroyed.
    */
   public synchronized void assume(Optional<KeyRingId> saved) {
@@ -72,7 +72,7 @@ public final class KnownKeys {
     expected = null;
   }
 
-  /** Takes the record key of a directive that needs a newer release. Ignores other subjects. */
+  /** Records that a directive about a key or the key ring needs a newer release. Ignores other directives. */
   public synchronized void heardNewer(String recordKey, NewerReleaseException why) {
     if (recordKey.startsWith(KeyKnown.KIND) || recordKey.equals(ring.key())) {
       newer.put(
@@ -90,7 +90,7 @@ public final class KnownKeys {
     return Optional.ofNullable(newer.get(KeyKnown.KIND + keyId));
   }
 
-  /** Looks at the directives about this ring and all its keys. */
+  /** Returns the reason if a directive about this ring, or one of its keys, needs a newer release. */
   synchronized Optional<String> needsUpgrade(KeyRing own) {
     return newer.isEmpty()
         ? Optional.empty()

@@ -40,7 +40,7 @@ record LocalKey(
     Optional<KeyRotation> rotation,
     List<TaskId> changes,
     long revision) {
-  // Far more than needed: a change is requested only when the previous one is done.
+  // How many task ids a key keeps to detect duplicates. Ample, because changes run one at a time.
   private static final int KNOWN_CHANGES = 32;
 
   LocalKey {
@@ -204,7 +204,7 @@ record LocalKey(
             newer.state(),
             newer.deletionAt(),
             description,
-            Optional.of(joined).filter(next -> !next.equals(KeyRotation.NONE)),
+            joined.equals(KeyRotation.NONE) ? Optional.empty() : Optional.of(joined),
             changes)
         .at(newer.revision());
   }
@@ -221,7 +221,7 @@ record LocalKey(
   }
 
   /**
-   * Whether the key must be rotated automatically now. A date from a wrong clock delays nothing.
+   * Whether the key must be rotated automatically now. A rotation date too far in the future came from a wrong clock, and also counts as due.
    */
   boolean isDue(Instant now) {
     KeyRotation plan = rotation.orElse(KeyRotation.NONE);
@@ -253,7 +253,7 @@ record LocalKey(
         state,
         deletionAt,
         description,
-        Optional.of(changed).filter(next -> !next.equals(KeyRotation.NONE)),
+        changed.equals(KeyRotation.NONE) ? Optional.empty() : Optional.of(changed),
         changes);
   }
 

@@ -66,7 +66,9 @@ public final class LocalKms implements Kms {
     }
   }
 
-  /** Wraps a data key with the newest version of a key. */
+  /** Wraps a data key with the newest version of a key. 
+ * @throws KmsException with the same codes as {@link #generateDataKey}
+ */
   public WrappedKey wrap(
       KeyReference reference, AccountId caller, EncryptionContext context, DataKey dataKey)
       throws KmsException {
@@ -184,7 +186,7 @@ public final class LocalKms implements Kms {
   }
 
   /**
-   * A withdrawal counts even if the ring cannot be written. Its task stays open until an agent has
+   * Refuses a key that is disabled or scheduled for deletion, even if that change could not be written to the ring. Its task stays open until an agent has
    * saved it, so a restarted agent gets it again.
    */
   private void requireEnabled(LocalKey key) throws KmsException {

@@ -42,10 +42,10 @@ final class PasswordCommand {
         "the credential %1$s is missing: add LoadCredential=%1$s to the service".formatted(name));
   }
 
-  /** Returns the standard output, which must fit into a pipe. Errors use the name. */
+  /** Runs the command and returns its standard output, which must fit into the pipe's buffer. Error messages call the command {@code name}. */
   static byte[] output(String name, String... command) throws IOException {
-    // The command may need a secret for its own store of passwords, but none of Sealift's. The
-    // services could read root's in /proc.
+    // The command inherits secret variables for its password store, but not Sealift's. After a
+// switch from root it inherits none, because the services could read them in /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),
@@ -64,7 +64,7 @@ final class PasswordCommand {
       if (process.exitValue() != 0) {
         throw new IOException("%s ended with exit code %d".formatted(name, process.exitValue()));
       }
-      // A child of the program may keep the pipe open.
+      // Do not read until EOF, because a child of the program may keep the pipe open.
       return output.readNBytes(output.available());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

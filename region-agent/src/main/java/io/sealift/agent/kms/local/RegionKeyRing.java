@@ -39,7 +39,7 @@ public final class RegionKeyRing {
   private volatile RestoredVersions restored = new RestoredVersions(Map.of());
 
   /**
-   * Reads and creates nothing yet.
+   * Creates the object without reading or creating the ring's file.
    *
    * @param certain decides when a key's waiting period has ended. It must never be early: a
    *     destroyed key is lost, with everything that was sealed under it
@@ -67,22 +67,26 @@ public final class RegionKeyRing {
     return place.protect(new LocalKms(this, clock, random));
   }
 
-  /** Whether the place contains a ring file. */
+  /** Whether the key ring's file exists.
+ * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if its location cannot be read */
   public boolean isThere() throws KmsException {
     return stored.isThere();
   }
 
-  /** Moves the region's ring from the directory into the bucket, if that is its place. */
+  /** Moves the region's ring from the directory into the bucket, if it belongs there.
+ * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if both hold conflicting rings, or in an outage */
   public void moveIn() throws KmsException {
     stored.moveIn(region(), known.ring().ringId());
   }
 
-  /** Returns why the outer key does not work. Calls it at most once a minute while it does. */
+  /** Returns why the external master key does not work. A working key is tested at most once a minute. */
   public Optional<String> outerProblem() {
     return stored.outerProblem();
   }
 
-  /** Creates a ring with a new id and the region's two own keys, unless there is one. */
+  /** Creates a ring with a new id and the region's two own keys, unless there is one. 
+ * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
+ */
   public void create(IdSource ids) throws KmsException {
     List<KeyRing.Entry> own =
         Stream.of(KeyReference.DEFAULT, KeyReference.SERVICE)
@@ -128,12 +132,8 @@ public final class RegionKeyRing {
   public Optional<KeyRingCopy> copy() throws KmsException {
     ExpectedRing expected = known.expected();
     KeyRingCopy copy = stored.copy();
-    return Optional.of(copy)
-        .filter(
-            any ->
-                expected.accepts(copy.ring())
-                    && expected.missing(copy.ring()).isEmpty()
-                    && expected.accepted().needed().isEmpty());
+    boolean isCurrent = expected.accepts(copy.ring()) && expected.missing(copy.ring()).isEmpty() && expected.accepted().needed().isEmpty();
+return isCurrent ? Optional.of(copy) : Optional.empty();
   }
 
   /** Returns the ring that may encrypt new data: the changes that were due are durable. */
@@ -149,13 +149,13 @@ public final class RegionKeyRing {
     return readable(expected, stored.read());
   }
 
-  /** The same for frequent calls. It may lack changes that the journal does not know yet. */
+  /** Like {@link #current}, but cached for frequent calls. It may lack changes that the journal does not know yet. */
   KeyRing recent() throws KmsException {
     ExpectedRing expected = known.expected();
     return readable(expected, readAfter(expected));
   }
 
-  /** A ring that was read before the directives would look outdated. */
+  /** Returns the ring, and bypasses the cache if the directives have changed. A ring that was read before the directives would look outdated. */
   private KeyRing readAfter(ExpectedRing expected) throws KmsException {
     KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
     readAfter = expected;
@@ -163,7 +163,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * If the ring cannot be written, the journal's states of its keys count in memory. New versions
+   * Returns the ring with the due changes. If it cannot be written, the journal's key states are applied in memory only. New versions
    * and destructions wait, and the next {@link #check} tries them again.
    */
   private KeyRing readable(ExpectedRing expected, KeyRing ring) throws KmsException {

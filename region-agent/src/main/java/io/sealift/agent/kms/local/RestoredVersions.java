@@ -31,7 +31,7 @@ record RestoredVersions(Map<String, Integer> versions) {
     files.write(NAME, files.read(NAME), StrictJson.bytes(new RestoredVersions(versions)));
   }
 
-  /** A damaged file counts as none, because it must not keep the site from using its keys. */
+  /** Reads the file. A damaged one is ignored, because it must not keep the site from using its keys. */
   static RestoredVersions read(RingFiles files) throws KmsException {
     try {
       Optional<SharedFiles.Content> file = files.recent(NAME);

@@ -15,7 +15,7 @@ interface RingFiles {
   /** Returns a file as it is now. The caller must not change the bytes. */
   Optional<Content> read(String name) throws IOException, KmsException;
 
-  /** The same, but cheap: it may repeat an answer of the last 30 seconds. */
+  /** Like {@link #read}, but may return content that was cached up to 30 seconds ago. */
   default Optional<Content> recent(String name) throws IOException, KmsException {
     return read(name);
   }

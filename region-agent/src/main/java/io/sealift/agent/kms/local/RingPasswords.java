@@ -53,7 +53,7 @@ final class RingPasswords {
         : Stream.concat(supplied().stream(), ofFile().stream()).toList();
   }
 
-  /** The same for a backup or restore: the file may be missing, damaged or open to others. */
+  /** Like {@link #all}, but lenient, for a backup or restore: the file may be missing, damaged or open to others. */
   synchronized List<String> found() throws IOException {
     List<String> found = new ArrayList<>(supplied());
     if (Files.exists(file)) {
@@ -156,7 +156,7 @@ final class RingPasswords {
   }
 
   /**
-   * Deletes the file beside a ring that now has an outer key. A file elsewhere may serve another
+   * Deletes the password file next to a ring that Vault now protects. A file elsewhere may serve another
    * ring.
    */
   void retire() throws IOException {

@@ -24,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and changes the key ring in its place. Each change starts from the newest ring, and is
- * repeated if another agent was faster. A ring under an old password is sealed again.
+ * Reads and changes the key ring with optimistic concurrency control: each change starts from the newest ring, and is retried if another agent has written first. A ring under an old password is sealed again.
  *
  * <p>Safe for use by many threads: this object guards everything that changes.
  */
@@ -33,7 +32,7 @@ final class StoredRing {
   private static final Logger LOG = LoggerFactory.getLogger(StoredRing.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** May be called several times for one change. */
+  /** Computes the changed key ring. It is called again if another agent has written first. */
   @FunctionalInterface
   interface Change {
     KeyRing apply(KeyRing newest) throws KmsException;
@@ -48,7 +47,7 @@ final class StoredRing {
   @GuardedBy("this")
   private @Nullable Opened last;
 
-  /** Reads and creates nothing yet. */
+  /** Creates the object without reading or creating the ring's file. */
   StoredRing(KeyRingPlace place, SecureRandom random) {
     this.place = place;
     this.format = new KeyRingFile(place.outer(), random);
@@ -87,7 +86,7 @@ final class StoredRing {
     }
   }
 
-  /** The same for frequent calls: see {@link RingFiles#recent}. */
+  /** Like {@link #read}, but cached for frequent calls: see {@link RingFiles#recent}. */
   synchronized KeyRing recent() throws KmsException {
     try {
       return open(place.files().recent(RingFiles.RING)).ring();
@@ -172,7 +171,7 @@ final class StoredRing {
   }
 
   /**
-   * Moves the directory's ring into the bucket, if that is its place. A ring that is already there
+   * Moves the directory's ring into the bucket, if it belongs there. A ring that is already there
    * only gains the keys that it lacks.
    *
    * @param accepted the region's ring, if it has one. Another ring stays in the directory
@@ -242,7 +241,7 @@ final class StoredRing {
   }
 
   private KmsException unavailable(Exception cause) {
-    // Java gives no error number. These are the texts of EIO and ESTALE, which may pass.
+    // Java gives no error number. These are the texts of EIO and ESTALE, which may be transient.
     if (String.valueOf(cause.getMessage()).matches(".*(Input/output error|Stale file handle)")) {
       return KmsException.outage(
           "cannot read key ring %s: %s".formatted(fileName(), cause.getMessage()));

@@ -68,7 +68,7 @@ final class VaultClient {
     this.settings = settings;
     this.meters = meters;
     this.clock = clock;
-    // Without a zero before it, monitoring would miss the first increase.
+    // Register each timer at zero, or monitoring would miss its first increase.
     for (String operation : List.of("encrypt", "decrypt")) {
       for (String outcome : List.of("ok", "refused", "unavailable")) {
         meters.timer(MetricNames.VAULT_CALLS, "operation", operation, "outcome", outcome);
@@ -129,7 +129,7 @@ final class VaultClient {
     }
   }
 
-  /** A standby server answers 307 with the address of the active one. */
+  /** Sends the request and follows one redirect, because a standby server answers 307 with the address of the active one. */
   private WebRequest.Reply send(String operation, JsonNode body, String token)
       throws IOException, InterruptedException {
     String path = "/v1/" + settings.path(operation);
@@ -194,7 +194,7 @@ final class VaultClient {
     return trust;
   }
 
-  /** A proxy may answer too, so a refusal counts only in Vault's own form. */
+  /** Parses the response. It may come from a proxy, so only an error in Vault's JSON format counts as a refusal. */
   private Answer answer(String operation, WebRequest.Reply response, String field)
       throws IOException {
     JsonNode json = json(response.body());

@@ -21,7 +21,7 @@ public final class VaultKey implements OuterKey {
   private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
   private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
 
-  /** A text that the key must open. It shows that the key was not deleted or created again. */
+  /** A canary: a ciphertext that the key must open. It shows that the key was not deleted or created again. */
   @SuppressWarnings("ArrayRecordComponent")
   private record Witness(String sealed, byte[] context) {}
 
@@ -34,7 +34,7 @@ public final class VaultKey implements OuterKey {
   private Instant checkedAt;
   private Optional<String> problem = Optional.empty();
 
-  /** Calls nothing yet. The clock must not jump. */
+  /** Creates the client without calling Vault. The clock must be monotonic. */
   public VaultKey(VaultSettings settings, MeterRegistry meters, InstantSource clock) {
     this.settings = settings;
     this.client = new VaultClient(settings, meters, clock);
@@ -42,7 +42,9 @@ public final class VaultKey implements OuterKey {
     this.checkedAt = clock.instant();
   }
 
-  /** Tries both calls once, for a command that sets up an agent. */
+  /** Encrypts and decrypts a test value, for a command that sets up an agent. 
+ * @throws KmsException with {@code KEY_NOT_FOUND} if Vault lacks the key, or {@code KEY_SERVICE_UNAVAILABLE} if Vault is unreachable or refuses the token
+ */
   public static void check(VaultSettings settings) throws KmsException {
     VaultKey key = new VaultKey(settings, new SimpleMeterRegistry(), new SteadyClock());
     byte[] context = new byte[1];
@@ -66,7 +68,7 @@ public final class VaultKey implements OuterKey {
   }
 
   /**
-   * With a wide policy, encrypting with a misspelt name would create a key. Decrypting never does.
+   * Checks that the key exists by trying to decrypt. Under a permissive policy, encrypting with a misspelt name would create a key.
    */
   private void requireKey() throws KmsException {
     if (!exists) {
@@ -96,7 +98,7 @@ public final class VaultKey implements OuterKey {
   }
 
   /**
-   * Under another key of the same name, a new image could never be opened together with the key
+   * Checks with the canary that the key was not replaced. Under another key of the same name, a new image could never be opened together with the key
    * ring.
    */
   private void requireSameKey() throws KmsException {
@@ -150,7 +152,7 @@ public final class VaultKey implements OuterKey {
     return problem;
   }
 
-  /** Vault accepts several spellings of one ciphertext. An altered text must not open. */
+  /** Whether the text is a ciphertext in canonical form. Vault also accepts other spellings, but an altered text must not open. */
   private static boolean isCiphertext(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches() && bytes(form.group(1)).isPresent();
@@ -158,8 +160,8 @@ public final class VaultKey implements OuterKey {
 
   private static Optional<byte[]> bytes(String text) {
     try {
-      return Optional.of(Base64.getDecoder().decode(text))
-          .filter(bytes -> base64(bytes).equals(text));
+      byte[] decoded = Base64.getDecoder().decode(text);
+return base64(decoded).equals(text) ? Optional.of(decoded) : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

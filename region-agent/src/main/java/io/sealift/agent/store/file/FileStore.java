@@ -81,7 +81,7 @@ public final class FileStore implements SegmentStore {
     requireMounted();
     try {
       Files.createDirectories(directory(snapshot));
-      // Also if the directory existed: the agent that created it may have died before this step.
+      // Sync even if the directory existed, because its creator may have crashed before syncing.
       Directories.sync(snapshots);
     } catch (IOException e) {
       throw StoreException.of("prepare snapshot " + snapshot, e);
@@ -317,7 +317,7 @@ public final class FileStore implements SegmentStore {
     } catch (IOException e) {
       throw StoreException.of("delete snapshot " + snapshot, e);
     }
-    // Otherwise the files would stay in the real store, forgotten.
+    // If the store is unmounted, its files still exist and must not be reported as deleted.
     requireMounted();
   }
 
@@ -340,7 +340,7 @@ public final class FileStore implements SegmentStore {
     } catch (IOException e) {
       throw StoreException.of("list the region's store", e);
     }
-    // Otherwise all snapshots would seem lost.
+    // If the store is unmounted, the empty list would make all snapshots seem lost.
     requireMounted();
     return found;
   }
@@ -349,7 +349,7 @@ public final class FileStore implements SegmentStore {
   public StoreSpace space() throws StoreException {
     try {
       StoreSpace space = new StoreSpace(disk.freeBytes(), disk.totalBytes());
-      // Otherwise, it is the space of the disk that hides the store.
+      // If the store is unmounted, these numbers belong to another disk.
       requireMounted();
       return space;
     } catch (IOException e) {

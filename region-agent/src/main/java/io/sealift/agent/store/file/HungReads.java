@@ -113,7 +113,7 @@ final class HungReads {
 
   /** See {@link FileStore#watch}. Counts calls, because the process may have been suspended. */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
-    // Damage is known before the attempt is given up, so that the next attempt does not hang.
+    // Declare damage before the attempt is given up, so that the next attempt does not hang too.
     long damageSeconds = limit.toSeconds() / 2;
     long slowSeconds = Math.max(2, limit.toSeconds() / 8);
     boolean answered = hasAnswered.getAndSet(false);

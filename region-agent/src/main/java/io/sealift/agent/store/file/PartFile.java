@@ -29,8 +29,7 @@ final class PartFile implements AttemptFile {
   private static final long UNCHECKED_BYTES = 8 << 20;
 
   /**
-   * The files that this process is writing. An attempt of another agent fails without its file, and
-   * is repeated.
+   * The files that this process is writing. Other files count as abandoned. If another agent still writes one, its attempt fails and is retried.
    */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -57,8 +56,7 @@ final class PartFile implements AttemptFile {
   }
 
   /**
-   * Deletes the file of an attempt whose process was killed. Its spare name keeps the bytes, until
-   * they are taken over.
+   * Deletes the file of an attempt whose process was killed. A hard link in the transfer cache keeps the bytes for the next attempt.
    */
   static void deleteIfAbandoned(Path path) throws IOException {
     Path part = partOf(path);
@@ -72,7 +70,7 @@ final class PartFile implements AttemptFile {
   }
 
   /**
-   * Gives the file a second name, which outlasts this attempt. No byte is written twice for that.
+   * Hard-links the file into the transfer cache, so that a later attempt can resume from it.
    */
   void keep(SnapshotId snapshot, SegmentFileName name) {
     try {

@@ -39,7 +39,7 @@ public final class StoreCheck {
       new StoreCheck(root).run(".check-" + agentId);
     } catch (StoreException e) {
       if (e.code().isOutage()) {
-        // Waiting would hide an empty mount point on a read-only machine.
+        // Fail instead of waiting: a read-only directory may be just an empty mount point.
         throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
       }
       if (e.code() != FailureCode.NO_SPACE) {
@@ -48,7 +48,7 @@ public final class StoreCheck {
     }
   }
 
-  /** Writes, because a cache could answer a read for a dead disk or server. */
+  /** Tests the store with a write, because a cache could answer a read for a dead disk or server. */
   static void write(Path root) throws IOException {
     Path file = Files.createTempFile(root, "probe-", ".tmp");
     try {
@@ -58,7 +58,7 @@ public final class StoreCheck {
     }
   }
 
-  /** Fails with {@code STALLED} if a write fails. A full disk works. */
+  /** Fails with {@code STALLED} if a write fails. A full disk does not count as a failure. */
   static void requireWrites(Path root) throws StoreException {
     try {
       write(root);
@@ -76,7 +76,7 @@ public final class StoreCheck {
     Path renamed = root.resolve(name + ".renamed");
     try {
       Directories.create(root);
-      // An agent that was killed may have left them.
+      // An agent that was killed may have left these test files.
       delete(file, link, renamed);
       try (FileChannel channel =
           FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

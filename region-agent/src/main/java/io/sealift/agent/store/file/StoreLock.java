@@ -41,7 +41,8 @@ public final class StoreLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Takes the lock. Fails if an agent with this id is running. */
+  /** Takes the lock. 
+ * @throws StoreException with {@code STORE_FAILED} if an agent with this id is running */
   public static StoreLock acquire(Path root, AgentId agentId) throws StoreException {
     try {
       Path file =
@@ -61,8 +62,7 @@ public final class StoreLock implements AutoCloseable {
   }
 
   /**
-   * Names the running kernel and the lock file. The lock proves that an earlier agent with the same
-   * text has ended. A clone has another kernel or another file. Random where Linux cannot tell.
+   * Returns a machine id, made of the kernel's boot id and the lock file's inode. The lock proves that an earlier agent with the same machine id has ended, and a clone gets another id. Random if the file cannot be examined.
    */
   public static String machine(Path root, AgentId agentId) {
     try {

@@ -33,7 +33,7 @@ final class Sweeper implements Runnable {
    */
   static final int CLEAN_PER_SWEEP = 200;
 
-  /** Some file systems do not show that a directory has changed. With 20 s, this is an hour. */
+  /** The store is listed again after this many sweeps (an hour), because some file systems do not update a directory's modification time. */
   private static final int SWEEPS_PER_LIST = 180;
 
   private final FileStore store;
@@ -105,7 +105,7 @@ final class Sweeper implements Runnable {
   private boolean sweepCommitted(SnapshotId snapshot) throws StoreException {
     Instant old = rules.clock().instant().minus(rules.strayAge());
     @Nullable Instant known = clean.remove(snapshot);
-    // Read before the files are listed, so that no later change is missed.
+    // Read the time before the files are listed, so that no later change is missed.
     Optional<Instant> changed = store.changedAt(snapshot);
     if (changed.isPresent() && changed.get().equals(known)) {
       clean.put(snapshot, changed.get());

@@ -96,7 +96,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
       byte[] bytes = body.readNBytes(maxBytes);
       Long length = body.response().contentLength();
       if (bytes.length == maxBytes) {
-        // To close the body would read all the rest.
+        // Abort, because closing the body would read the rest of the object.
         body.abort();
       }
       if (length != null && bytes.length < Math.min(length, maxBytes)) {
@@ -167,7 +167,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
   }
 
   /**
-   * Returns false for these statuses. A conflict says nothing about the object: its writer must
+   * Sends a PUT, and returns false if its status is one of {@code refusals}. A conflict says nothing about the object: its writer must
    * read it again.
    */
   private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
@@ -205,7 +205,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return error instanceof S3Exception refusal ? refusal.statusCode() : 0;
   }
 
-  /** Does nothing if the object does not exist. */
+  /** Deletes the object, if it exists. */
   void delete(String name) throws StoreException {
     try {
       client.deleteObject(request -> request.bucket(url.bucket()).key(url.key(name)));
@@ -237,7 +237,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return names;
   }
 
-  /** Asks for the shortest list. So a silent server is noticed soon. */
+  /** Checks the bucket by listing one object with a short timeout, so a silent server is noticed soon. */
   void requireListable() throws StoreException {
     try {
       client.listObjectsV2(

@@ -18,7 +18,7 @@ final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   private final Optional<Path> file;
   private final DefaultCredentialsProvider usual = DefaultCredentialsProvider.builder().build();
 
-  /** The message says what to do. */
+  /** No usable S3 credentials were found. The message tells the operator what to set. */
   static final class MissingException extends RuntimeException {
     MissingException(String message) {
       super(message);

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Turns the errors of the SDK into one line. No error of a server or a network is damage. */
+/** Turns the errors of the SDK into one line. Server and network errors never count as damaged data. */
 final class BucketErrors {
   private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
   private static final int INSUFFICIENT_STORAGE = 507;
@@ -51,7 +51,7 @@ final class BucketErrors {
     };
   }
 
-  /** Describes an error that waiting does not end. */
+  /** Describes a permanent error, such as a wrong setting. Empty for a transient one. */
   static Optional<String> mistake(@Nullable Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof S3Exception refusal) {

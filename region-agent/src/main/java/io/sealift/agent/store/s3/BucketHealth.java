@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows whether a bucket can be read and written. While it cannot, work fails at once with the
+ * A circuit breaker that tracks whether a bucket can be read and written. While it cannot, work fails at once with the
  * reason, and waits for no timeout. Safe for use by many threads.
  */
 final class BucketHealth {
@@ -18,7 +18,7 @@ final class BucketHealth {
   /** Requests cost money, so a healthy bucket is read only once in this many checks. */
   private static final int QUIET_CHECKS = 3;
 
-  /** Servers keep smaller objects with their metadata, and not on the disks for data. */
+  /** The size of the test object. Servers keep smaller objects with their metadata, and not on the disks for data. */
   private static final int PROBE_BYTES = 64 << 10;
 
   private final Bucket bucket;
@@ -93,14 +93,14 @@ final class BucketHealth {
     return uploads;
   }
 
-  /** Failing uploads are shown, but are no outage: only another upload can show their end. */
+  /** Returns the problem to show in the status. Failing uploads are included, but do not block work, because only another upload can show that they have ended. */
   Optional<String> problem() {
     return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
   }
 
-  /** A bucket that only refuses writes has no {@link #problem}, because it is still a source. */
+  /** Returns why a readable bucket refuses writes. This is no {@link #problem}, because its images can still be served. */
   Optional<WriteRefusal> refusal() {
-    return writeProblem.filter(any -> readProblem.isEmpty()).flatMap(BucketErrors::refusal);
+    return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();
   }
 
   Optional<String> outage() {
@@ -111,7 +111,7 @@ final class BucketHealth {
                 .map(StoreException::getMessage));
   }
 
-  /** A full bucket may fail each write, and only deletions end that. */
+  /** Whether reads work. Ignores failing writes, because a full bucket still needs deletions. */
   boolean isReadable() {
     return readProblem.isEmpty();
   }

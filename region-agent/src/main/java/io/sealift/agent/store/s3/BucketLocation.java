@@ -25,7 +25,7 @@ public final class BucketLocation implements StoreLocation {
   private boolean refusesWrites;
 
   /**
-   * Sends no request yet.
+   * Creates the S3 client, without sending a request.
    *
    * @param scratch the agent's directory for segments before their upload
    */
@@ -79,7 +79,7 @@ public final class BucketLocation implements StoreLocation {
     if (!refusesWrites || identity().isEmpty()) {
       return false;
     }
-    // The conditions cannot be tested now. But a key ring moves into a bucket only if they hold.
+    // Conditional writes cannot be tested now, but a key ring is in a bucket only if they work.
     hasConditions = bucket.hasAny(SharedFiles.KEYS, name -> true);
     return true;
   }

@@ -106,7 +106,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void requireWorking(StoreException problem) throws StoreException {
-    // One newer snapshot must not stop the work on the others.
+    // A snapshot that needs a newer release must not stop the work on the others.
     if (problem.code().isOutage() && problem.code() != FailureCode.NEEDS_UPGRADE) {
       throw problem;
     }
@@ -148,7 +148,7 @@ final class BucketStore implements SegmentStore {
   @Override
   public AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException {
-    // Otherwise the segment would cross a slow link, and then fail to be stored.
+    // Fail early, or the segment would cross a slow link, and then fail to be stored.
     health.requireWritable();
     if (open.getIfPresent(snapshot) == null) {
       requirePrepared(snapshot);
@@ -199,7 +199,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    // This may be the check of a block that arrived damaged. Its next pull must not get it again.
+    // Drop the buffered copy: it may hold the damaged block that this call is about to check.
     buffered.forget(ObjectNames.segment(snapshot, file));
     return open(snapshot, file, HEAD);
   }
@@ -244,7 +244,7 @@ final class BucketStore implements SegmentStore {
         .toList();
   }
 
-  /** Without conditions, the region has one agent. Its lock then keeps the first manifest. */
+  /** Synchronized, so that the first manifest also wins without conditional writes. Such a region has only one agent. */
   @Override
   public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
     open.invalidate(snapshot);

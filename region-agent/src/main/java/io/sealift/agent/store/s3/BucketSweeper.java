@@ -57,7 +57,7 @@ final class BucketSweeper implements Runnable {
     }
   }
 
-  /** Holds the objects of only one snapshot at a time. */
+  /** One pass over the bucket's listing. Holds the objects of only one snapshot at a time. */
   private final class Pass {
     final Map<SnapshotId, Integer> stillClean = new HashMap<>();
     final List<SnapshotId> uncommitted = new ArrayList<>();

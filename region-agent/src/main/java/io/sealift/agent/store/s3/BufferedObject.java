@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class BufferedObject implements StoredFile {
   private static final int PIECE_BYTES = 64 << 10;
 
-  /** Parts overtake each other. A gap of up to 16 MiB is read, and a larger one is skipped. */
+  /** Reads may arrive out of order. A gap of up to 16 MiB is read, and a larger one is skipped. */
   private static final int MAX_GAP_PIECES = 256;
 
   private final StoredFile source;
@@ -23,7 +23,7 @@ final class BufferedObject implements StoredFile {
   private final BitSet present = new BitSet();
   private int next;
 
-  /** Two readers far apart would cause a jump for each part. Then no further gap is skipped. */
+  /** Whether a read has gone backwards. Gaps are then no longer skipped, because two readers far apart would cause a new request for each part. */
   private boolean wentBack;
 
   private volatile @Nullable StoreException failure;

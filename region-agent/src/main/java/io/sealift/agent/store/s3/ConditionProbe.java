@@ -13,14 +13,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Tests whether a server keeps the conditions of writes. Some servers ignore them and answer 200,
+ * Tests whether a server supports conditional writes ({@code If-Match}, {@code If-None-Match}). Some servers ignore them and answer 200,
  * and others check them before they take a lock.
  */
 final class ConditionProbe {
-  /** A sweep deletes the test objects of killed agents. */
+  /** The prefix of test objects, by which a sweep finds and deletes the test objects of killed agents. */
   private static final String PREFIX = "checks/sealift-";
 
-  /** Few, because SeaweedFS lets each loser wait for a second. */
+  /** The number of racing writers. It is small, because SeaweedFS lets each loser wait for a second. */
   private static final int WRITERS = 3;
 
   private static final int MAX_TRIES = 5;
@@ -77,7 +77,7 @@ final class ConditionProbe {
 
   private int winners(ExecutorService threads, Optional<String> version)
       throws InterruptedException, ExecutionException {
-    // Equal bytes would have the same version.
+    // Each writer sends random bytes, because equal bytes would have the same ETag.
     Callable<Boolean> writer =
         () ->
             bucket.replace(

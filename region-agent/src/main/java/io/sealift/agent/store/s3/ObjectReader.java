@@ -72,7 +72,7 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
-    // Named by its end, so that the successful start of its request does not count for it.
+    // Track the read by its end offset, so that a successful start does not reset its failures.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
@@ -92,7 +92,7 @@ final class ObjectReader implements StoredFile {
         receive(target);
       } catch (IOException | UncheckedIOException | SdkException e) {
         abort();
-        // Servers close a connection whose reader pauses.
+        // Retry if the request was an older one, because servers disconnect a reader that pauses.
         if (isNew) {
           throw BucketErrors.of("read", url, e);
         }

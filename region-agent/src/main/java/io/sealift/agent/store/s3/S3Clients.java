@@ -39,12 +39,14 @@ public final class S3Clients {
   /** Some routers silently forget a connection after 30 idle seconds. */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
-  /** Each open segment holds a connection. The agent limits its readers, so this never binds. */
+  /** Each open segment holds a connection. The agent limits its readers, so this limit is never reached. */
   private static final int MAX_CONNECTIONS = 4096;
 
   private S3Clients() {}
 
-  /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. */
+  /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. 
+ * @throws StoreException with {@code STORE_FAILED} if {@code AWS_ENDPOINT_URL} is malformed, or {@code s3.ca} cannot be read
+ */
   public static S3Client create(BucketSettings settings, MeterRegistry meters)
       throws StoreException {
     LibraryTrust.install();
@@ -53,7 +55,7 @@ public final class S3Clients {
         S3Client.builder()
             .httpClientBuilder(http(settings))
             .region(region(settings))
-            // This header costs a round trip for each upload.
+            // "Expect: 100-continue" costs a round trip for each upload.
             .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
             .credentialsProvider(new BucketCredentials(settings.credentialsFile()))
             .forcePathStyle(
@@ -110,7 +112,7 @@ public final class S3Clients {
     }
   }
 
-  /** The SDK's own search would wait for the metadata service of EC2, which most sites lack. */
+  /** Finds the S3 region. The SDK's default provider chain would wait for the metadata service of EC2, which most sites lack. */
   private static Region region(BucketSettings settings) {
     try {
       return settings
@@ -127,7 +129,7 @@ public final class S3Clients {
 
   private record RequestCounter(MeterRegistry meters) implements ExecutionInterceptor {
     RequestCounter {
-      // Without a zero before it, monitoring would miss the first increase.
+      // Register each counter at zero, or monitoring would miss its first increase.
       for (String operation : List.of("GetObject", "PutObject", "DeleteObject", "ListObjectsV2")) {
         meters.counter(MetricNames.S3_REQUESTS, "operation", operation);
       }

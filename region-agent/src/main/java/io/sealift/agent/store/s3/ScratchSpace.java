@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ScratchSpace {
   private static final Logger LOGGER = LoggerFactory.getLogger(ScratchSpace.class);
 
-  /** Each spare file keeps a connection to the S3 server. */
+  /** The most files that buffer objects for reading. Each keeps a connection to the S3 server. */
   private static final int MAX_SPARE_FILES = 64;
 
   /** After this wait for space, the attempt fails, so that users see why their copy waits. */
@@ -47,7 +47,7 @@ final class ScratchSpace {
 
   /** The writer of a scratch file. Any thread may call it. */
   interface User {
-    /** Whether its upload hangs. Java cannot end a write to a frozen server. */
+    /** Whether the file's upload hangs. Java cannot end a write to a frozen server. */
     boolean hangs();
 
     /** Closes the file, and no longer counts its space. */
@@ -177,7 +177,7 @@ final class ScratchSpace {
     notifyAll();
   }
 
-  /** The copy waits, because another agent may have space, and deleting images would not help. */
+  /** Reports an error of the scratch disk as an outage, so that the copy waits: another agent may have space, and deleting images would not help. */
   static StoreException failed(IOException cause) {
     return new StoreException(
         FailureCode.STORE_UNAVAILABLE,

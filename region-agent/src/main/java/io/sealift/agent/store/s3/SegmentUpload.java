@@ -95,7 +95,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   /**
-   * In an outage, tries as long as it took to get the segment. So a slow link rarely carries it
+   * Uploads the file. In an outage, retries for up to a minute, but no longer than it took to receive the segment. So a slow link rarely carries it
    * twice.
    */
   @Override
@@ -141,7 +141,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   /**
-   * Checks the signal for each piece. So a slow upload does not count as hung, and a cancel ends
+   * Streams the scratch file, and checks the stop signal for each read. So a slow upload does not count as hung, and a cancel ends
    * it.
    */
   private final class FileBytes extends InputStream {

@@ -48,8 +48,7 @@ final class UnreadableObjects {
   }
 
   /**
-   * Fails with {@code SOURCE_CORRUPT} if only this read has failed for a long time. {@code name} is
-   * for users.
+   * Runs the read. Fails with {@code SOURCE_CORRUPT} if it has failed for {@link #TIMEOUT} while the server otherwise works. {@code name} appears in error messages.
    */
   <T> T read(String name, long position, Read<T> read) throws StoreException {
     Place place = new Place(name, position);

@@ -13,7 +13,7 @@ public final class Case {
   }
 
   /**
-   * Work that gives no time. A warm-up does what the measured work does, perhaps with less data.
+   * Work that is not timed. A warm-up does what the measured work does, perhaps with less data.
    */
   public interface Step {
     void run() throws IOException, InterruptedException;

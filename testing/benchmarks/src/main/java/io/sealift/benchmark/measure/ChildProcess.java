@@ -33,7 +33,7 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(options.split(" ", -1)));
     command.add("-XX:+ExitOnOutOfMemoryError");
-    // As in the launcher.
+    // The same JVM options as in the sealift launcher script.
     command.add("-XX:-UsePerfData");
     command.add("-XX:Tier4InvocationThreshold=60000");
     command.add("-XX:Tier4CompileThreshold=60000");
@@ -50,7 +50,9 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
     return new ChildProcess(program.getSimpleName(), process, result);
   }
 
-  /** Waits for the result that the class passes to {@link #finish}. */
+  /** Waits for the result that the class passes to {@link #finish}. 
+ * @throws IOException if the process exits without a result, or gives none within 15 minutes
+ */
   public <T> T result(Class<T> type) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Writes to memory before a case is measured. The host of a virtual machine takes back freed memory
+ * Prefaults memory before a case is measured. The host of a virtual machine takes back freed memory
  * after a second or two. When the memory is used again, the host returns it page by page, which is
  * slow: a write of 17 GiB right after a deletion reached 1.3 GB/s, but 20 seconds later only 0.45
  * GB/s. Without this class, the speed of a case would depend on the previous case.

@@ -31,7 +31,7 @@ public final class Ratios {
     divide(name, other, all -> 1 / all.rate(), "x the time for each byte", Optional.empty());
   }
 
-  /** The same for processor time, which other work on the machine changes much less. */
+  /** Like {@link #toTimePerByte}, for CPU time, which other work on the machine changes much less. */
   public void toProcessorTimePerByte(String name, String other) {
     divide(
         name,
@@ -51,12 +51,12 @@ public final class Ratios {
     divide(name, other, Series::sentShare, "x the traffic", Optional.of(most));
   }
 
-  /** Adds the processor time of a case, divided by a floor in seconds per GiB. */
+  /** Adds the processor time of a case, divided by a lower bound in seconds per GiB. */
   public void toFloor(String name, double floor, double most) {
     series(name).ifPresent(all -> addToFloor(name, all.cpuSecondsPerGib() / floor, most));
   }
 
-  /** The same, but without the processor time of another case that has only the fixed costs. */
+  /** Adds the CPU time of a case, less that of the case {@code fixed} with only the fixed costs, divided by a lower bound in seconds per GiB. */
   public void toFloor(String name, String fixed, double floor, double most) {
     Optional<Series> all = series(name);
     Optional<Series> start = series(fixed);

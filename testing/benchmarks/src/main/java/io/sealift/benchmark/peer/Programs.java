@@ -92,7 +92,9 @@ public final class Programs {
   /** Running programs. Closing ends them. */
   public record Running(List<Process> processes, List<String> command, Path output)
       implements AutoCloseable {
-    /** Waits until all programs have ended successfully. */
+    /** Waits until all programs have ended successfully. 
+ * @throws IOException if a program exits with an error, or the timeout passes
+ */
     public void await(Duration timeout) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + timeout.toNanos();
       for (Process process : processes) {
@@ -133,7 +135,9 @@ public final class Programs {
       return used.get().toMillis() / 1e3;
     }
 
-    /** Waits until the output contains this text. */
+    /** Waits until the output contains this text. 
+ * @throws IOException if the first program exits or the timeout passes before that
+ */
     public void awaitText(String text, Duration timeout) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + timeout.toNanos();
       while (true) {

@@ -60,7 +60,7 @@ public final class BenchCluster implements AutoCloseable {
     return start(directory, Optional.empty());
   }
 
-  /** The same, but perhaps with a Kafka that runs already. */
+  /** Like {@link #start(Path)}, but uses an existing Kafka if its addresses are given. */
   public static BenchCluster start(Path directory, Optional<String> kafkaServers)
       throws IOException, InterruptedException {
     return new BenchCluster(new TrialSettings(directory, List.of(SOURCE, TARGET), kafkaServers));
@@ -87,7 +87,7 @@ public final class BenchCluster implements AutoCloseable {
     resume();
   }
 
-  /** After a failure, the whole program ends, and with it the cluster. */
+  /** Starts the cluster. A failure needs no cleanup, because it ends the whole program. */
   private static TrialCluster run(TrialSettings plan) throws IOException, InterruptedException {
     try {
       TrialCluster cluster =
@@ -211,7 +211,7 @@ public final class BenchCluster implements AutoCloseable {
     deleteFiles(region(region).resolve("store/spare"));
   }
 
-  /** Leaves the directories, because the agent may expect them. */
+  /** Deletes all files recursively. Leaves the directories, because the agent may expect them. */
   private static void deleteFiles(Path directory) throws IOException {
     for (Path entry : Directories.list(directory)) {
       if (Files.isDirectory(entry)) {
@@ -240,7 +240,7 @@ public final class BenchCluster implements AutoCloseable {
     await(what, 0, condition);
   }
 
-  /** Waits for work on this much data. Each GiB gets the usual time once more. */
+  /** Waits for work on this much data. The timeout grows by {@link #TIMEOUT} for each GiB. */
   void await(String what, long dataBytes, Condition condition)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.multipliedBy(1 + (dataBytes >> 30)).toNanos();

@@ -147,7 +147,7 @@ public record EarlyBoot(BenchCluster cluster, Path work) {
     return Double.parseDouble(devices.replaceFirst("(?s).*eth0:\\s*(\\d+).*", "$1"));
   }
 
-  /** The guest writes to a temporary overlay. */
+  /** Boots the disk in QEMU, and waits until the guest is up. The guest writes to a temporary overlay. */
   private void boot(String disk) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(

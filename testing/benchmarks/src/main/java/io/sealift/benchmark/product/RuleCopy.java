@@ -73,7 +73,7 @@ public record RuleCopy(SourceImage source, Optional<Long> maxBytesPerSecond) {
         sent += copy.sentBytes();
       }
       Sample all = new Sample(seconds, agent.cpuSeconds() - before, sent);
-      // The next agent would have to wait until the cluster misses a killed one.
+      // Stop gracefully: after a kill, the next agent would wait for this registration to expire.
       agent.stop(AGENT_TIMEOUT);
       return all;
     }

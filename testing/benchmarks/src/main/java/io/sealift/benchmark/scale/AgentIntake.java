@@ -39,10 +39,10 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 final class AgentIntake {
   private static final RegionId REGION = BenchCluster.TARGET;
 
-  /** An agent with 16 slots takes one more task. */
+  /** The tasks that one agent holds: one for each of its 16 slots, and one prefetched. */
   private static final int PLACES = 17;
 
-  /** Some tasks remain for the last agent. */
+  /** One more than an agent holds, so that some tasks remain for the last agent. */
   private static final int TASKS_PER_AGENT = PLACES + 1;
 
   /**
@@ -65,7 +65,7 @@ final class AgentIntake {
    */
   record Waits(double longestSeconds, double allSeconds) {}
 
-  /** Needs the addresses of Kafka and the number of agents. */
+  /** The arguments are the addresses of Kafka and the number of agents. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     KafkaSettings kafka = KafkaSettings.of(arguments[0]);
     int agents = Integer.parseInt(arguments[1]);

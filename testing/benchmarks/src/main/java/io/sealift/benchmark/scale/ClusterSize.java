@@ -9,7 +9,7 @@ public record ClusterSize(int images) {
 
   static final int REGIONS = 30;
 
-  /** Returns this cluster's share of a number of the full cluster. */
+  /** Scales a quantity of the full cluster to this size, with a minimum. */
   private int share(int full, int least) {
     return (int) Math.max(least, (long) full * images / FULL.images);
   }
@@ -59,7 +59,7 @@ public record ClusterSize(int images) {
         .formatted(mebibytes, mebibytes);
   }
 
-  /** In a smaller cluster, the fixed costs and Java's compiler would decide the results. */
+  /** Whether the cluster is large enough for the goals to apply. In a smaller one, the fixed costs and Java's compiler would decide the results. */
   boolean hasGoals() {
     return images >= FULL.images / 10;
   }

@@ -37,7 +37,7 @@ final class CoordinatorStart {
   /** The result, as the process reports it. */
   record Start(double seconds, long heapBytes) {}
 
-  /** Needs the addresses of Kafka and the coordinator's data directory. */
+  /** The arguments are the addresses of Kafka and the coordinator's data directory. */
   public static void main(String[] arguments)
       throws IOException, InterruptedException, TimeoutException, ConfigException {
     CoordinatorSettings settings = settings(arguments[0], Path.of(arguments[1]));
@@ -63,7 +63,7 @@ final class CoordinatorStart {
     private Takeover() {}
 
     /**
-     * Needs the addresses of Kafka, and the owner's data directory and process id. The result is in
+     * The arguments are the addresses of Kafka, and the owner's data directory and process id. The result is in
      * seconds, from the earliest time at which Kafka can have noticed the owner's death.
      */
     public static void main(String[] arguments)

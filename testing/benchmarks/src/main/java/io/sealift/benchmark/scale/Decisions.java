@@ -66,7 +66,7 @@ final class Decisions {
    */
   record Speed(double tasksPerSecond, double slowMillis) {}
 
-  /** Needs the number of the cluster's images. The result is the speed. */
+  /** The argument is the number of the cluster's images. The result is the speed. */
   public static void main(String[] arguments) throws IOException {
     ClusterSize size = new ClusterSize(Integer.parseInt(arguments[0]));
     ChildProcess.finish(new Decisions(size).measure());

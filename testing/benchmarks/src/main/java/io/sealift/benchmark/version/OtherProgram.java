@@ -84,7 +84,7 @@ public enum OtherProgram {
       copy(older, newer, directory, String.valueOf(route.nearPort()));
       seconds = watch.stop().seconds();
     }
-    // The processor time of a program counts when it has ended.
+    // Linux adds a child's CPU time only after its exit, so read it after the server has stopped.
     double cpuSeconds = watch.stop().cpuSeconds();
     return new Sample(seconds, cpuSeconds, count(older, newer, directory));
   }
