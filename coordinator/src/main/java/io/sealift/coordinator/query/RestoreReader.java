@@ -108,14 +108,14 @@ public record RestoreReader(ClusterState state) {
         .toList();
   }
 
-  /** No site knows whether another region was removed. */
+  /** Whether the sites prove that a suspended grant was not revoked. Never true for a region, because no site knows whether another region was removed. */
   private boolean isProved(Restore restore, Suspended right) {
     return right instanceof Suspended.OfShare held
         ? isProved(restore, Optional.of(held.share().name(state)))
         : right instanceof Suspended.AccessKey && isProved(restore, Optional.empty());
   }
 
-  /** Whether the sites that keep a list have shown it, and nothing has dropped out of it. */
+  /** Whether the revocation list of a name, or of the access keys if it is empty, is complete: the sites that keep the list have reported, and it has dropped no entry. */
   private boolean isProved(Restore restore, Optional<NameId> name) {
     Collection<RegionId> holders =
         name.isEmpty()
