@@ -73,10 +73,7 @@ public record RestoreReader(ClusterState state) {
                 .map(id -> held(new NamedVersions(state, id)))
                 .toList()
             : List.of(),
-        restore
-            .filter(found -> waitingSince.isPresent())
-            .map(found -> dropped(found))
-            .orElse(List.of()),
+        restore.isPresent() && waitingSince.isPresent() ? dropped(restore.get()) : List.of(),
         Optional.of(
             Revocations.all(state).stream()
                 .flatMap(list -> list.recovered(state))
