@@ -53,7 +53,11 @@ final class ClassTraining {
 
   private ClassTraining() {}
 
-  /** Runs the commands, and fails when one of them ends in another way than it should. */
+  /** Runs the commands, and fails when one of them ends in another way than it should. 
+ * @throws IllegalStateException if a command ends unexpectedly
+ * @throws ClassNotFoundException if a class of Sealift's jars cannot be loaded
+ * @throws GeneralSecurityException if TLS cannot be set up for the sample agent
+ */
   public static void main(String[] arguments)
       throws IOException, GeneralSecurityException, ClassNotFoundException {
     try (ServerSocket coordinator =

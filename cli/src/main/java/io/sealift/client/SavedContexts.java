@@ -145,7 +145,9 @@ public final class SavedContexts {
     write(Optional.of(name));
   }
 
-  /** Adds or replaces a context. It becomes the current one only if there is none. */
+  /** Adds or replaces a context. It becomes the current one only if there is none. 
+ * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
+ */
   public void saveBeside(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(current.or(() -> Optional.of(name)));
@@ -155,8 +157,9 @@ public final class SavedContexts {
    * Adds variables to the context of a trial's directory, and makes it the current one. A new
    * context may take the place of a trial that was deleted.
    *
-   * @return the context's name
-   */
+   * @return the context's name 
+ * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
+ */
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
     Path whole = directory.toAbsolutePath().normalize();

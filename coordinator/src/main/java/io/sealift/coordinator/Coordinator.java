@@ -248,6 +248,8 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /** Like {@link #start(CoordinatorSettings, Telemetry)}, but reports each reason to wait for Kafka to {@code waits}, and adds the machine's files to backups.
+ * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
+
    */
   public static Coordinator start(
       CoordinatorSettings settings,

@@ -185,6 +185,9 @@ public final class RegionAgent implements AutoCloseable {
 
   /**
    * Like {@link #start(RegionAgentSettings, Telemetry)}, but wraps the reporter of the agent's tasks. Tests use this to simulate a hostile agent.
+ * @throws StoreException if the store is not the region's, or this agent is running already
+ * @throws KmsException if the key ring is not the region's, or no password opens it
+
    */
   public static RegionAgent start(
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)

@@ -51,12 +51,16 @@ public record RegionAgentSettings(
     return withLimits(limits.withStopGrace(Duration.ZERO));
   }
 
-  /** Returns the place of the region's store, and counts its requests. The caller must close it. */
+  /** Returns the place of the region's store, and counts its requests. The caller must close it. 
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
     return storeLocation(storeDirectory, bucket, meters);
   }
 
-  /** Returns the store's location, for a command that has no complete agent settings and no metrics. */
+  /** Returns the store's location, for a command that has no complete agent settings and no metrics.
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
       throws StoreException {
     return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());

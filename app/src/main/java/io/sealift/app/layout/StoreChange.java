@@ -99,7 +99,10 @@ public record StoreChange(
         && !settings.containsKey(StoreAndKeySettings.CREDENTIALS);
   }
 
-  /** Tries the new settings. Meanwhile, new credentials are in a private temporary file. */
+  /** Tries the new settings. Meanwhile, new credentials are in a private temporary file. 
+ * @throws ConfigException if the new settings are invalid
+ * @throws E if the trial rejects them
+ */
   public <T, E extends Exception> T tryOut(Trial<T, E> trial)
       throws IOException, ConfigException, E {
     if (credentials.isEmpty()) {

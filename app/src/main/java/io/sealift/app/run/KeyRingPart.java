@@ -48,7 +48,9 @@ public record KeyRingPart(
     implements Part {
   private static final long STORE_SECONDS = 10;
 
-  /** Returns the key ring of the agent that has these settings. */
+  /** Returns the key ring of the agent that has these settings. 
+ * @throws ConfigException if the agent's settings are missing or invalid
+ */
   public static KeyRingPart ofAgent(Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     RegionAgentSettings agent =

@@ -38,7 +38,9 @@ abstract class RoleCommand extends Subcommand {
   record Started(
       AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}
 
-  /** Starts the role, and reports its state to systemd. Returns when it is ready. */
+  /** Starts the role, and reports its state to systemd. Returns when it is ready. 
+ * @throws CommandFailure if the role cannot start; it carries the message and the exit code
+ */
   abstract Started start(ConfigValues values)
       throws IOException, InterruptedException, CommandFailure;
 

@@ -54,7 +54,9 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
     return CommandFailure.usage(String.join("; ", cause.problems()), cause);
   }
 
-  /** The settings, once they are saved. */
+  /** The settings, once they are saved. 
+ * @throws CommandFailure with {@code USAGE} if the settings are invalid
+ */
   public StoreAndKeySettings settings() throws CommandFailure {
     try {
       return new StoreAndKeySettings(change.settings());

@@ -99,7 +99,9 @@ public record ObjectFinder(ApiClient client) {
     return find(Kind.IMAGE, given, region).as(ImageFound.class);
   }
 
-  /** Like {@link #id}, but copies and lost snapshots with the same name count, too. */
+  /** Like {@link #id}, but copies and lost snapshots with the same name count, too. 
+ * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if several do
+ */
   public String idOfSnapshotToDelete(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return Kind.SNAPSHOT.isWholeId(given) && region.isEmpty()
@@ -112,8 +114,9 @@ public record ObjectFinder(ApiClient client) {
    * would find its own image.
    *
    * @param isRepeated whether this may be a repeated request. It does not need the older version,
-   *     which may have been deleted. The result is then empty
-   */
+   *     which may have been deleted. The result is then empty 
+ * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several do; never for a repeated request
+ */
   public Optional<String> idOfOlderVersion(
       Kind kind, String given, String region, boolean isRepeated)
       throws IOException, InterruptedException, CommandFailure {

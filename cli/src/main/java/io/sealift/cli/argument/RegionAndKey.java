@@ -36,7 +36,9 @@ public record RegionAndKey(String region, String key) {
     return all.stream().findFirst();
   }
 
-  /** Replaces {@code all} or {@code all=KEY} with one value for each region. A region that was typed with a key keeps that key. */
+  /** Replaces {@code all} or {@code all=KEY} with one value for each region. A region that was typed with a key keeps that key. 
+ * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
+ */
   public static List<String> expand(List<String> typed, String all, List<String> regions)
       throws CommandFailure {
     String key = all.contains("=") ? "=" + parse(all).key() : "";

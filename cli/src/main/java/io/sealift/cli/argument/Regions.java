@@ -44,7 +44,9 @@ public final class Regions {
     return own(client, usable(client));
   }
 
-  /** Like {@link #choose}, but defaults to the region into which the name's latest version was imported. */
+  /** Like {@link #choose}, but defaults to the region into which the name's latest version was imported. 
+ * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none is named and several are possible
+ */
   public static String forNewVersion(ApiClient client, Optional<String> named, String name)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent()) {
@@ -81,8 +83,9 @@ public final class Regions {
 
   /**
    * Like {@link #choose}, or else the only region that has the image. Empty for an id, which needs
-   * no region.
-   */
+   * no region. 
+ * @throws CommandFailure with {@code NOT_FOUND} if the image is looked up and not found, or {@code USAGE} if several images or regions are possible
+ */
   public static Optional<String> forReading(ApiClient client, Optional<String> named, String image)
       throws IOException, InterruptedException, CommandFailure {
     if (named.isPresent() || ObjectFinder.Kind.IMAGE.isWholeId(image)) {
@@ -101,7 +104,9 @@ public final class Regions {
         : Optional.of(only(found.copies().stream().map(copy -> copy.region().value()).toList()));
   }
 
-  /** Like {@link #choose}, also while the head office is down. */
+  /** Like {@link #choose}, also while the head office is down. 
+ * @throws CommandFailure with {@code USAGE} if several regions are possible
+ */
   public static String ofHost(Sites sites)
       throws IOException, InterruptedException, CommandFailure {
     try {

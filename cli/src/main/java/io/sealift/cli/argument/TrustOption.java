@@ -36,8 +36,9 @@ public final class TrustOption {
 
   /**
    * Reads the file now, so that a mistake is refused before any request. Without the option, the
-   * result checks only the digest.
-   */
+   * result checks only the digest. 
+ * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public SSH keys
+ */
   public Check open(Notes notes) throws IOException, CommandFailure {
     if (file != null) {
       RootPaths.requireSafeContent(file);

@@ -32,6 +32,9 @@ public abstract class ClientCommand extends TerminalCommand {
 
   @Mixin private ClientOptions options = new ClientOptions();
 
+/** Runs the command against the cluster.
+ * @throws CommandFailure to end the command with the failure's message and exit code
+ */
   protected abstract void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure;
 

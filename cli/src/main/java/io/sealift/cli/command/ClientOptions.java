@@ -42,7 +42,9 @@ public final class ClientOptions implements ProgramName.TrialOption {
     return trial;
   }
 
-  /** Finds the access key alone, for commands that call no coordinator. */
+  /** Finds the access key alone, for commands that call no coordinator. 
+ * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown context
+ */
   public AccessKey accessKey(Map<String, String> environment)
       throws CommandFailure, InterruptedException {
     return new ClusterFinder(environment)

@@ -34,7 +34,9 @@ public abstract class Subcommand implements Callable<Integer> {
     tree.getSubcommands().values().forEach(each -> connect(each, environment, input));
   }
 
-  /** Runs the command. After a normal return, the exit code is 0 unless {@link #exitWith} has set another. */
+  /** Runs the command. After a normal return, the exit code is 0 unless {@link #exitWith} has set another. 
+ * @throws CommandFailure to end the command with the failure's message and exit code
+ */
   protected abstract void run() throws IOException, InterruptedException, CommandFailure;
 
   @Override

@@ -72,7 +72,9 @@ public final class OutputDevice implements AutoCloseable {
     return channel.size();
   }
 
-  /** Writes a block only if the device's content differs, so that unchanged blocks stay shared with the volume's snapshots. */
+  /** Writes a block only if the device's content differs, so that unchanged blocks stay shared with the volume's snapshots. 
+ * @throws LocalFileException if the device refuses the write; a failed read is ignored
+ */
   public void update(ByteBuffer block, long position) throws LocalFileException {
     ByteBuffer present = ByteBuffer.allocate(block.remaining());
     try {
@@ -88,8 +90,9 @@ public final class OutputDevice implements AutoCloseable {
 
   /**
    * Fills the bytes from {@code start} to before {@code end} with zeros. A thin volume may free
-   * them.
-   */
+   * them. 
+ * @throws LocalFileException if the device can neither punch a hole nor write the zeros
+ */
   public void erase(long start, long end) throws LocalFileException {
     try {
       // Hole punching fails unless the device guarantees to read back zeros.
@@ -112,6 +115,9 @@ public final class OutputDevice implements AutoCloseable {
     }
   }
 
+/** Flushes all writes to the device.
+ * @throws LocalFileException if the device cannot make them durable
+ */
   public void sync() throws LocalFileException {
     try {
       channel.force(true);

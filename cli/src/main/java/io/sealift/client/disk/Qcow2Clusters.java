@@ -38,7 +38,9 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
     this.sizeBytes = sizeBytes;
   }
 
-  /** Reads the tables of a qcow2 file. Returns any other file as it is. */
+  /** Reads the tables of a qcow2 file. Returns any other file as it is. 
+ * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
+ */
   public static FileDisk.Bytes of(FileDisk.Bytes file) throws FailureException {
     ByteBuffer header = range(file, 0, HEADER_BYTES);
     if (!header.hasRemaining() || header.getInt(0) != Qcow2Layout.MAGIC) {

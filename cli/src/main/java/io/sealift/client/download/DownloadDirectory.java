@@ -43,7 +43,9 @@ public final class DownloadDirectory {
     this.root = root;
   }
 
-  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. */
+  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. 
+ * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either
+ */
   public static DownloadDirectory inCache(Map<String, String> environment, Path fallback)
       throws CommandFailure {
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");

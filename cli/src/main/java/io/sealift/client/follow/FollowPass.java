@@ -135,7 +135,9 @@ public final class FollowPass {
     }
   }
 
-  /** Removes the incomplete templates of a killed pass, and returns the complete ones. */
+  /** Removes the incomplete templates of a killed pass, and returns the complete ones. 
+ * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
+ */
   public List<Template> completeTemplates()
       throws IOException, InterruptedException, CommandFailure {
     List<Template> complete = new ArrayList<>();

@@ -36,7 +36,9 @@ public interface Platform {
  */
   List<Template> list() throws IOException, InterruptedException, CommandFailure;
 
-  /** Returns the needed and the free space for a new template. Empty if the platform does not report its space. */
+  /** Returns the needed and the free space for a new template. Empty if the platform does not report its space. 
+ * @throws CommandFailure with {@code REFUSED} if the platform cannot run the image, or {@code USAGE} if the entry sets an option that Sealift sets itself
+ */
   default Optional<Room> room(NewTemplate template)
       throws IOException, InterruptedException, CommandFailure {
     return Optional.empty();
@@ -49,8 +51,9 @@ public interface Platform {
 
   /** Adds a template, but does not make it current. Every object must carry its ownership tag from the start, in case the process is killed.
  *
-   * @param disks should be called last, so that a mistake shows before the download
-   */
+   * @param disks should be called last, so that a mistake shows before the download 
+ * @throws CommandFailure if the platform refuses the template, or {@link DiskFiles#write} fails
+ */
   void add(NewTemplate template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure;
 

@@ -52,7 +52,9 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
-  /** Returns the kind of a file that does not look like a raw disk. */
+  /** Returns the kind of a file that does not look like a raw disk. 
+ * @throws ImageRefusedException if the file becomes shorter while it is read
+ */
   public Optional<FileKind> otherThanRaw(DiskSource source)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {

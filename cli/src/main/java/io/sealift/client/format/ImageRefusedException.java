@@ -9,7 +9,9 @@ public final class ImageRefusedException extends Exception {
     super(ForeignText.of(reason));
   }
 
-  /** Throws if {@code isWrong}. The reason is a format for {@link String#formatted}. */
+  /** Throws if {@code isWrong}. The reason is a format for {@link String#formatted}. Refuses the image if a check has failed.
+ * @throws ImageRefusedException with the formatted reason, if {@code isWrong} is true
+ */
   @SuppressWarnings("AnnotateFormatMethod") // The annotation's library is no dependency.
   public static void refuseIf(boolean isWrong, String reason, Object... values)
       throws ImageRefusedException {

@@ -10,6 +10,9 @@ import java.util.List;
  * get {@code EPERM} for {@link FailureCode#TICKET_REFUSED}, and {@code EIO} for all other codes.
  */
 public interface NbdExports {
+/** Lists the names of the exports.
+ * @throws FailureException if the images cannot be listed; the client sees the message
+ */
   List<String> names() throws FailureException;
 
   /** Opens a disk for one connection. The name is untrusted, and may be empty. 

@@ -105,8 +105,10 @@ public final class Sites {
   /**
    * Asks the site first.
    *
-   * @param region by default the {@link OwnRegion}. Without one, the head office is asked first
-   */
+   * @param region by default the {@link OwnRegion}. Without one, the head office is asked first 
+ * @throws RestFailure if the request is refused
+ * @throws E if {@code atOffice} throws it
+ */
   public <A, E extends Exception> A ask(
       Optional<String> region, AtSite<A> atSite, AtOffice<A, E> atOffice)
       throws IOException, InterruptedException, E {
@@ -121,8 +123,11 @@ public final class Sites {
    * Asks the site first.
    *
    * @param wasGranted whether the site has granted this before. Then its silence is an outage, and
-   *     the head office is not asked: after a restore, it may refuse what the site still grants
-   */
+   *     the head office is not asked: after a restore, it may refuse what the site still grants 
+ * @throws RestFailure if the request is refused
+ * @throws ForgedImageException if the site's response is forged; the head office is then not asked
+ * @throws E if {@code atOffice} throws it
+ */
   public <A, E extends Exception> A ask(
       String region, boolean wasGranted, AtSite<A> atSite, AtOffice<A, E> atOffice)
       throws IOException, InterruptedException, E {
@@ -147,8 +152,10 @@ public final class Sites {
   /**
    * Asks a site only if no coordinator answers, or if a restore has suspended the access key.
    *
-   * @param region by default the only saved one that answers
-   */
+   * @param region by default the only saved one that answers 
+ * @throws RestFailure if the request is refused; with {@code SUSPENDED} only if no site grants it instead
+ * @throws E if {@code atOffice} throws it
+ */
   public <A, E extends Exception> A askOfficeFirst(
       Optional<String> region, AtSite<A> atSite, AtOffice<A, E> atOffice)
       throws IOException, InterruptedException, E {

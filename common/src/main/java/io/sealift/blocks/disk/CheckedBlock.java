@@ -23,7 +23,9 @@ public final class CheckedBlock implements AutoCloseable {
   /** Delivers the {@linkplain Frames frame} of one block. */
   @FunctionalInterface
   public interface Frame {
-    /** Reads the frame into the start of the array. Returns its length, or 0 if there is no frame. */
+    /** Reads the frame into the start of the array. Returns its length, or 0 if there is no frame. 
+ * @throws FailureException if the frame cannot be read or decrypted, with the code of its disk or connection
+ */
     int readInto(byte[] frame) throws FailureException;
   }
 
@@ -34,8 +36,9 @@ public final class CheckedBlock implements AutoCloseable {
 
   /**
    * Reads a block. Returns false unless it matches its hash; the buffer is then empty. A block of
-   * zeros never matches, because a disk could otherwise have several digests.
-   */
+   * zeros never matches, because a disk could otherwise have several digests. 
+ * @throws FailureException only if {@code source} throws it
+ */
   public boolean tryLoad(BlockHashes hashes, int block, Frame source) throws FailureException {
     number = NONE;
     length = hashes.blocks().length(block);

@@ -16,7 +16,9 @@ public interface Disk extends AutoCloseable {
   /** Returns an upper bound for the size of all blocks that hold data. Reads no block. */
   long maxDataBytes();
 
-  /** Returns the blocks of a segment that hold data. All others are zeros. */
+  /** Returns the blocks of a segment that hold data. All others are zeros. 
+ * @throws FailureException as {@link #read} does
+ */
   Blocks dataBlocks(int segment) throws FailureException;
 
   /** Reads any block of the disk into the start of the array, and returns its length. 
@@ -25,20 +27,24 @@ public interface Disk extends AutoCloseable {
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
-   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it.
-   */
+   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it. 
+ * @throws FailureException as {@link #read} does
+ */
   default int readFrame(int segment, int block, byte[] into) throws FailureException {
     return read(segment, block, into);
   }
 
-  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. */
+  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. 
+ * @throws FailureException as {@link #read} does
+ */
   default BlockHashes hashes(int segment) throws FailureException {
     return readHashes(segment, (plain, length) -> {});
   }
 
   /**
-   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader.
-   */
+   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader. 
+ * @throws FailureException as {@link #read} does
+ */
   default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)
       throws FailureException {
     Blocks blocks = dataBlocks(segment);
@@ -53,7 +59,9 @@ public interface Disk extends AutoCloseable {
     return new BlockHashes(blocks, hashes.array());
   }
 
-  /** Returns those of the wanted blocks that this disk may have at the same place. */
+  /** Returns those of the wanted blocks that this disk may have at the same place. 
+ * @throws FailureException as {@link #read} does
+ */
   default Blocks candidates(BlockHashes wanted) throws FailureException {
     return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
   }

@@ -18,7 +18,9 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
   public interface Bytes {
     long sizeBytes();
 
-    /** Fills a range of the array. Fails if the file has become too short. */
+    /** Fills a range of the array. 
+ * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has become too short
+ */
     void read(long position, byte[] into, int offset, int length) throws FailureException;
 
     /** Returns the first position from this one on that is not in a hole. */

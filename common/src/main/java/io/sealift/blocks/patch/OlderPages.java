@@ -29,8 +29,9 @@ public final class OlderPages {
   /**
    * Indexes a complete table, which must stay open.
    *
-   * @param maxBytes the most memory for the index
-   */
+   * @param maxBytes the most memory for the index 
+ * @throws FailureException if the table's file is unreadable or altered, or {@code stop} ends the work
+ */
   public OlderPages(PageTable table, long maxBytes, StopSignal stop) throws FailureException {
     this.table = table;
     this.perBlock = Pages.count(table.geometry().blockSizeBytes());

@@ -43,6 +43,9 @@ public final class OlderVersion implements LocalBlocks, AutoCloseable {
    */
   @FunctionalInterface
   public interface Opener {
+/** Opens the disk.
+ * @throws FailureException with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} in an outage; with any other code, the transfer continues without a base
+ */
     Disk open() throws FailureException;
   }
 

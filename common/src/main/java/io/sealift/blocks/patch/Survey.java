@@ -54,6 +54,9 @@ public final class Survey implements AutoCloseable {
   /** The newer disk's hashes of one segment that holds data. */
   @FunctionalInterface
   public interface NewerHashes {
+/** Returns the block hashes of a segment of the newer disk.
+ * @throws FailureException if that disk cannot be read
+ */
     BlockHashes of(int segment) throws FailureException;
   }
 

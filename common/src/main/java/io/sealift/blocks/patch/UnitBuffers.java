@@ -23,7 +23,9 @@ public final class UnitBuffers {
   /** Lends buffers to one patch window after the other. */
   @FunctionalInterface
   public interface Lender {
-    /** Runs the work when buffers are free. The work must not wait for a network. */
+    /** Runs the work when buffers are free. The work must not wait for a network.
+ * @throws FailureException if the work fails, or the wait for buffers is stopped
+ */
     void lend(Work work) throws FailureException;
   }
 
@@ -47,7 +49,9 @@ public final class UnitBuffers {
     }
   }
 
-  /** Runs the work with these buffers, and then wipes them, because they hold plain bytes. */
+  /** Runs the work with these buffers, and then wipes them, because they hold plain bytes.
+ * @throws FailureException only if the work throws it
+ */
   public void lend(Work work) throws FailureException {
     try {
       work.run(this);

@@ -40,8 +40,9 @@ public record UnitMaker(
    * Makes patch windows for these blocks, which hold data. It leaves out the blocks that the older version
    * has at the same place, and those that a window would not make shorter.
    *
-   * @param sink is called while no buffers are borrowed
-   */
+   * @param sink is called while no buffers are borrowed 
+ * @throws FailureException if the newer disk or the index cannot be read, the older disk's store or key service has an outage, the work is stopped, or the sink fails
+ */
   public void make(Blocks blocks, UnitBuffers.Lender lender, Sink sink) throws FailureException {
     for (Blocks left = blocks; !left.isEmpty(); ) {
       Blocks window = left.first(Unit.MAX_PLAIN_BYTES);

@@ -34,7 +34,9 @@ public final class ChannelSource implements SegmentSource {
     void crossed(int bytes) throws FailureException;
   }
 
-  /** Reads which blocks the sender has, and their hashes. */
+  /** Reads which blocks the sender has, and their hashes. 
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the block list is malformed, {@code TRANSFER_CORRUPT} if it was altered, or the connection's code if that fails
+ */
   public ChannelSource(SealedChannel channel, SnapshotGeometry geometry, int segment, Meter meter)
       throws FailureException {
     this.channel = channel;
@@ -94,7 +96,9 @@ public final class ChannelSource implements SegmentSource {
         : Optional.of(Unit.decode(geometry, hashes.blocks().segment(), next.bytes()));
   }
 
-  /** Tells the sender that the transfer has succeeded, with a short message. */
+  /** Tells the sender that the transfer has succeeded, with a short message. 
+ * @throws FailureException if the connection breaks or times out
+ */
   public void done(byte[] message) throws FailureException {
     channel.send(Kind.DONE, message);
   }

@@ -38,13 +38,19 @@ public final class SealedChannel implements AutoCloseable {
 
   /** The bytes of a connection. Each call fails if the connection is broken or silent. */
   public interface Wire {
-    /** Sends the buffer up to its position. The caller must not change the buffer until the next call has returned. */
+    /** Sends the buffer up to its position. The caller must not change the buffer until the next call has returned. 
+ * @throws FailureException if the connection breaks or times out
+ */
     void write(ByteBuffer frame) throws FailureException;
 
-    /** Reads exactly {@code length} bytes. While it waits, it checks the signal, which may write to this connection. */
+    /** Reads exactly {@code length} bytes. While it waits, it checks the signal, which may write to this connection. 
+ * @throws FailureException if the connection ends or times out, or {@code waiting} throws it
+ */
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
-    /** Whether a refusal may have arrived. Never waits. */
+    /** Whether a refusal may have arrived. Never waits. 
+ * @throws FailureException if the connection is broken
+ */
     boolean hasInput() throws FailureException;
   }
 
@@ -142,7 +148,9 @@ public final class SealedChannel implements AutoCloseable {
         .array();
   }
 
-  /** Ends the transfer with an HTTP status and a reason of one line. */
+  /** Ends the transfer with an HTTP status and a reason of one line. 
+ * @throws FailureException if the connection breaks or times out
+ */
   public void refuse(int status, String reason) throws FailureException {
     byte[] text = reason.getBytes(StandardCharsets.UTF_8);
     send(
@@ -150,7 +158,9 @@ public final class SealedChannel implements AutoCloseable {
         ByteBuffer.allocate(Short.BYTES + text.length).putShort((short) status).put(text).array());
   }
 
-  /** Tells the sender how many plain bytes of the segment an interruption would no longer lose. */
+  /** Tells the sender how many plain bytes of the segment an interruption would no longer lose. 
+ * @throws FailureException if the connection breaks or times out
+ */
   public void stored(long bytes) throws FailureException {
     send(Kind.STORED, ByteBuffer.allocate(Long.BYTES).putLong(bytes).array());
   }

@@ -70,7 +70,9 @@ public final class SegmentReceiver {
     }
   }
 
-  /** Writes those missing blocks that are available locally and match their hashes. */
+  /** Writes those missing blocks that are available locally and match their hashes. 
+ * @throws FailureException if the writer fails, the work is stopped, or the store or key service has an outage; a block that does not match is no failure
+ */
   public synchronized void take(LocalBlocks local) throws FailureException {
     for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
       stop.check();
@@ -84,8 +86,9 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the link
-   */
+   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the link 
+ * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
+ */
   public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
       throws FailureException {
     boolean isSlow = way != LinkSpeed.Way.UNCHANGED;
@@ -122,8 +125,9 @@ public final class SegmentReceiver {
 
   /**
    * Writes the missing blocks of a patch window, as far as they match. Returns whether none of its blocks
-   * is missing now.
-   */
+   * is missing now. 
+ * @throws FailureException if the writer fails, the work is stopped, or the store or key service has an outage; a block that does not match is no failure
+ */
   public synchronized boolean apply(Unit unit, UnitApplier applier, UnitBuffers.Lender lender)
       throws FailureException {
     lender.lend(

@@ -11,13 +11,17 @@ import io.sealift.model.FailureException;
 @FunctionalInterface
 public interface SegmentSource {
 
-  /** Fetches one or more whole blocks in their stored form. Returns how fast they have arrived. */
+  /** Fetches one or more whole blocks in their stored form. Returns how fast they have arrived. 
+ * @throws FailureException if the connection fails, the sender refuses, or {@code arrivals} rejects a block
+ */
   LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException;
 
   /** Takes blocks that have arrived. */
   @FunctionalInterface
   interface Arrivals {
-    /** Opens, checks and stores a block. If that fails, nothing is stored. */
+    /** Opens, checks and stores a block. If that fails, nothing is stored. 
+ * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash, or with the code of the failed read or write
+ */
     void accept(int block, CheckedBlock.Frame frame) throws FailureException;
   }
 }

@@ -98,7 +98,10 @@ public record Dialer(List<Way> ways) {
     return open(reach, () -> {});
   }
 
-  /** Connects without TLS, and gives up as soon as {@code wanted} throws. */
+  /** Connects without TLS, and gives up as soon as {@code wanted} throws. 
+ * @throws IOException if the name does not resolve, or no address connects in time
+ * @throws E if {@code wanted} cancels the attempt
+ */
   public <E extends Exception> Dialed open(Duration reach, Wanted<E> wanted) throws IOException, E {
     return remember(
         new AddressRace(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
@@ -116,7 +119,10 @@ public record Dialer(List<Way> ways) {
     return openTls(trust, reach, timeout, () -> {});
   }
 
-  /** Connects with TLS, and gives up as soon as {@code wanted} throws. */
+  /** Connects with TLS, and gives up as soon as {@code wanted} throws.
+ * @throws IOException if no address connects and completes the handshake in time
+ * @throws E if {@code wanted} cancels the attempt
+ */
   public <E extends Exception> Dialed openTls(
       SSLSocketFactory trust, Duration reach, Duration timeout, Wanted<E> wanted)
       throws IOException, E {

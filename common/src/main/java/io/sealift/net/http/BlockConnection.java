@@ -80,13 +80,17 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
+/** Connects to a block port.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
+ */
   public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     return open(Dialer.of(endpoint), timeouts, stop);
   }
 
 /** Connects to a block port.
- * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code
+ * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code Connects to a block port through its dialer.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
  */
   public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
       throws FailureException {
@@ -132,15 +136,18 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /** Sends one or more {@linkplain #head heads} of requests. */
+  /** Sends one or more {@linkplain #head heads} of requests. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+ */
   public void send(String heads, StopSignal stop) throws FailureException {
     answered = false;
     write(stop, ascii(heads));
   }
 
   /**
-   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body.
-   */
+   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+ */
   public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
     ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
     while (bytes.remaining() > MAX_WRITE_BYTES) {
@@ -179,7 +186,9 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Reads the head of the next response. The body of the one before must have been read. */
+  /** Reads the head of the next response. The body of the one before must have been read. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
+ */
   public ResponseHead readHead(StopSignal stop) throws FailureException {
     // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
     long since = System.nanoTime();
@@ -224,7 +233,9 @@ public final class BlockConnection implements AutoCloseable {
     arrived.position(arrived.position() + count);
   }
 
-  /** Reads the end of a chunked body, so that the connection can carry another request. */
+  /** Reads the end of a chunked body, so that the connection can carry another request. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body does not end here
+ */
   public void endChunks(StopSignal stop) throws FailureException {
     if (bodyBytes > 0
         || !inChunk
@@ -277,7 +288,9 @@ public final class BlockConnection implements AutoCloseable {
     return arrived.hasRemaining();
   }
 
-  /** Whether unread bytes have arrived, or the connection has ended. Never waits. */
+  /** Whether unread bytes have arrived, or the connection has ended. Never waits. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the connection is broken
+ */
   public boolean hasInput() throws FailureException {
     // The line end after a chunk is no sign of another chunk.
     int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;

@@ -73,7 +73,9 @@ public final class StrictJson {
     return present(MAPPER.readValue(json, type), type);
   }
 
-  /** Like {@link #read}, but {@link #lenient}. */
+  /** Like {@link #read}, but {@link #lenient}. 
+ * @throws JsonProcessingException if the JSON is malformed, is {@code null}, or does not fit the type
+ */
   public static <T> T readLenient(String json, Class<T> type) throws JsonProcessingException {
     return present(lenient(type).readValue(json), type);
   }

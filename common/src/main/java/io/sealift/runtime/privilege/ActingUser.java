@@ -89,7 +89,9 @@ public record ActingUser(int uid, List<Integer> groups) {
     return ROOT.enter();
   }
 
-  /** Does one piece of work within {@link #enterRoot}. */
+  /** Does one piece of work within {@link #enterRoot}. Runs the work within {@link #enterRoot}, and then returns to the previous user.
+ * @throws E if the work throws it
+ */
   @SuppressWarnings("try") // The scope only has to be open.
   public static <T, E extends Exception> T asRoot(Work<T, E> work) throws IOException, E {
     try (Scope root = enterRoot()) {

@@ -88,7 +88,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
             this::read);
   }
 
-  /** Waits until all nonces are known that other coordinators claimed before the start. */
+  /** Waits until all nonces are known that other coordinators claimed before the start. 
+ * @throws TimeoutException if reading the topic makes no progress for {@code timeout}
+ */
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     reader.awaitCaughtUp(timeout);
   }

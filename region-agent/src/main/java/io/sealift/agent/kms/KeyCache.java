@@ -61,8 +61,9 @@ public final class KeyCache<N> implements AutoCloseable {
 
   /**
    * Returns a key from the cache, or else from the source. If another thread is getting the same
-   * key, waits up to five seconds for it, because each use of the source is audited.
-   */
+   * key, waits up to five seconds for it, because each use of the source is audited. 
+ * @throws E if the source fails; the failure is not cached
+ */
   public <E extends FailureException> DataKey get(N name, Source<E> source) throws E {
     CompletableFuture<DataKey> own = new CompletableFuture<>();
     @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
@@ -84,7 +85,9 @@ public final class KeyCache<N> implements AutoCloseable {
     }
   }
 
-  /** Returns a key from the source. The cached key is wiped first. */
+  /** Returns a key from the source. The cached key is wiped first. 
+ * @throws E if the source fails; the old key is then no longer cached
+ */
   public <E extends FailureException> DataKey renew(N name, Source<E> source) throws E {
     keys.synchronous().invalidate(name);
     DataKey key = source.get();

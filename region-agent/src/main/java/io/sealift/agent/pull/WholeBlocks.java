@@ -14,8 +14,9 @@ import java.nio.ByteBuffer;
 public record WholeBlocks(SegmentPull own, PulledSegment segment, SegmentReceiver receiver)
     implements ParallelPull.Parts {
   /**
-   * Whether the missing blocks should come as a patch. May get a few of them, to measure the link.
-   */
+   * Whether the missing blocks should come as a patch. May get a few of them, to measure the link. 
+ * @throws FailureException if those blocks cannot be fetched or stored, for example with {@code SOURCE_UNREACHABLE}
+ */
   public boolean wantsPatch() throws FailureException {
     return receiver.wantsPatch(source(own), own.speed(), own.way());
   }

@@ -112,9 +112,8 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens the file that a committed snapshot's receipt names. Fails with {@code SOURCE_GONE} if the
-   * snapshot was deleted, and with {@code SOURCE_CORRUPT} if only the file is missing, unreadable
-   * or of another length.
+   * Opens the file that a committed snapshot's receipt names.
+ * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
    */
   public StoredFile file(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
     return file(snapshot, receipt, Optional.empty());
@@ -164,7 +163,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a snapshot as a disk. If damage may have caused a failed read, the segment is checked.
+   * Opens a snapshot as a disk. A read that suggests damage triggers a check of its segment.
    */
   public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
     return disk(openToRead(snapshot, Optional.empty()));
@@ -232,8 +231,8 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a segment's head and a block for another region. Fails with {@code SOURCE_CORRUPT} if one
-   * is damaged.
+   * Opens a segment's head and a block for another region.
+ * @throws FailureException with {@code SOURCE_CORRUPT} if one of them is damaged
    */
   public void check(SnapshotId snapshot, int segment, int block) throws FailureException {
     try (StoredDisk disk = disk(openAgain(snapshot), (number, cause) -> {});
@@ -313,8 +312,7 @@ public final class CommittedSnapshots implements NamedFiles {
   /**
    * Opens a snapshot for one of many requests that together read it. A manifest that was verified
    * once is not read again, so the total time grows only with the size of the snapshot. The data
-   * key may come from the cache.
-   */
+   * key may come from the cache. Fails as {@link #open(SnapshotId)} does. */
   public OpenedSnapshot openAgain(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
     if (known.isPresent()) {
@@ -366,7 +364,7 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /** Returns the manifest's file, not authenticated. */
+  /** Returns the unauthenticated manifest file. Fails with {@code SOURCE_GONE} without one. */
   public byte[] manifestFile(SnapshotId snapshot) throws StoreException {
     return store.manifest(snapshot).orElseThrow(() -> gone(snapshot));
   }

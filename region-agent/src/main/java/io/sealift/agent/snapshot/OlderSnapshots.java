@@ -16,7 +16,9 @@ public record OlderSnapshots(CommittedSnapshots snapshots) {
     return new OlderSnapshots(snapshots.on(work));
   }
 
-  /** Opens the older version of a disk with this geometry, if it has one. */
+  /** Opens the older version of a disk with this geometry, if it has one. 
+ * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
+ */
   public OlderVersion open(Optional<SnapshotId> base, SnapshotGeometry newer)
       throws FailureException {
     return base.isEmpty()

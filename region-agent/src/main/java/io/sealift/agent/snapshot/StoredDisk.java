@@ -21,10 +21,14 @@ import java.util.Optional;
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
   interface Segments extends AutoCloseable {
-    /** Opens a segment. Empty if it holds no data. */
+    /** Opens a segment. Empty if it holds no data. 
+ * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if the segment's file is missing or damaged
+ */
     Optional<StoredSegment> open(int segment) throws StoreException;
 
-    /** Is called before each read. Fails if the data key may no longer be used. */
+    /** Is called before each read. 
+ * @throws KmsException if the data key may no longer be used, for example with {@code KEY_DISABLED}
+ */
     void confirmKey() throws KmsException;
 
     /** Is called for each read that fails. */

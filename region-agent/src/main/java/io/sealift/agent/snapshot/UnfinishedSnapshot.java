@@ -95,8 +95,9 @@ public final class UnfinishedSnapshot implements AutoCloseable {
 
   /**
    * Gives the receiver the blocks of earlier attempts, and adds their traffic to the writer's
-   * count.
-   */
+   * count. 
+ * @throws FailureException if the work is stopped or the writer fails, for example with {@code NO_SPACE}; an unreadable file of an earlier attempt is no failure
+ */
   public void resume(AttemptId own, SealingWriter writer, SegmentReceiver receiver)
       throws FailureException {
     Blocks blocks = writer.hashes().blocks();

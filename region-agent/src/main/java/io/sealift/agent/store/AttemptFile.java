@@ -22,13 +22,19 @@ public interface AttemptFile extends AutoCloseable {
  */
   void write(ByteBuffer bytes, long position) throws StoreException;
 
-  /** Fills the buffer with bytes that were written at this position. */
+  /** Fills the buffer with bytes that were written at this position. 
+ * @throws StoreException if the bytes cannot be read back
+ */
   void read(ByteBuffer into, long position) throws StoreException;
 
-  /** Makes the written bytes survive a power cut, for a later attempt. */
+  /** Makes the written bytes survive a power cut, for a later attempt. 
+ * @throws StoreException as {@link #write} does
+ */
   void flush() throws StoreException;
 
-  /** Drops all bytes from this position on. */
+  /** Drops all bytes from this position on. 
+ * @throws StoreException as {@link #write} does
+ */
   void truncate(long lengthBytes) throws StoreException;
 
   /**

@@ -29,8 +29,9 @@ import java.util.function.ObjIntConsumer;
 public interface SegmentStore {
   /**
    * Whether this is still the store that was opened. If it is not, no method reports anything as
-   * missing, durable or deleted.
-   */
+   * missing, durable or deleted. 
+ * @throws StoreException if {@code store.json} is damaged or cannot be read
+ */
   boolean isMounted() throws StoreException;
 
   /** Checks that the store is still mounted. Otherwise any answer about its files would be wrong.
@@ -50,7 +51,9 @@ public interface SegmentStore {
    */
   void requireWorking(StoreException problem) throws StoreException;
 
-  /** Is called every two seconds by one thread. Returns false if the agent has lost its store. */
+  /** Is called every two seconds by one thread. Returns false if the agent has lost its store. 
+ * @throws StoreException as {@link #isMounted} does
+ */
   default boolean checkHealth() throws StoreException {
     return isMounted();
   }
@@ -84,15 +87,22 @@ public interface SegmentStore {
   /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
   Runnable sweeper(SweepRules rules);
 
+/** Returns the store's free and total space.
+ * @throws StoreException with {@code STORE_FAILED} if the disk is unmounted, or does not report its space
+ */
   StoreSpace space() throws StoreException;
 
   /** The transfer cache, with patches and the files of unreported attempts. These files are deleted with their snapshots. */
   SpareFiles spare();
 
-  /** Lists all snapshots, committed or not. */
+  /** Lists all snapshots, committed or not. 
+ * @throws StoreException if the store is unmounted or cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+ */
   List<SnapshotId> snapshots() throws StoreException;
 
-  /** Creates a snapshot durably. Does nothing if the snapshot exists. */
+  /** Creates a snapshot durably. Does nothing if the snapshot exists. 
+ * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
+ */
   void prepare(SnapshotId snapshot) throws StoreException;
 
   /**
@@ -105,7 +115,9 @@ public interface SegmentStore {
  * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
 
-  /** Opens a segment file for a caller that reads this range first. The file should contain it. */
+  /** Opens a segment file for a caller that reads this range first. The file should contain it. 
+ * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
+ */
   default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
       throws StoreException {
     return open(snapshot, file);
@@ -115,15 +127,18 @@ public interface SegmentStore {
    * Opens a segment file for one of the parts that another region pulls. The bytes may come from a buffer, so
    * they prove nothing about the store.
    *
-   * @param fileBytes the expected length of the whole file
-   */
+   * @param fileBytes the expected length of the whole file 
+ * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
+ */
   default StoredFile openPart(
       SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
       throws StoreException {
     return open(snapshot, file, first);
   }
 
-  /** Lists the files of one segment. Empty if the snapshot does not exist. */
+  /** Lists the files of one segment. Empty if the snapshot does not exist. 
+ * @throws StoreException if the files cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+ */
   List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException;
 
   /**
@@ -135,9 +150,14 @@ public interface SegmentStore {
  */
   byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException;
 
-  /** Reads the snapshot's manifest file. Empty if the snapshot is not committed. */
+  /** Reads the snapshot's manifest file. Empty if the snapshot is not committed. 
+ * @throws StoreException if the store is unmounted or cannot be read: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+ */
   Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException;
 
+/** Whether the snapshot has a manifest.
+ * @throws StoreException if the store cannot tell; an error never counts as a missing manifest
+ */
   boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
   /**
@@ -153,16 +173,22 @@ public interface SegmentStore {
     }
   }
 
-  /** Deletes all other segment files of a committed snapshot, and what killed attempts left. */
+  /** Deletes all other segment files of a committed snapshot, and what killed attempts left. 
+ * @throws StoreException if a file cannot be deleted: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+ */
   void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException;
 
   /**
    * Deletes a snapshot, if it exists. A half-deleted snapshot does not count as committed.
    *
-   * @param progress called after each file
-   */
+   * @param progress called after each file 
+ * @throws StoreException if the store is unmounted or files remain: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+ */
   void delete(SnapshotId snapshot, Runnable progress) throws StoreException;
 
+/** Deletes a snapshot, if it exists.
+ * @throws StoreException as {@link #delete(SnapshotId, Runnable)} does
+ */
   default void delete(SnapshotId snapshot) throws StoreException {
     delete(snapshot, () -> {});
   }

@@ -121,7 +121,9 @@ public final class StoreException extends FailureException {
         "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
   }
 
-  /** Pauses before the next try. Throws this exception if it is no outage, or the time is over. */
+  /** Pauses before the next try. 
+ * @throws StoreException this exception if it is no outage or the time is over, or one with {@code AGENT_STOPPING} after an interrupt
+ */
   public void awaitRetry(Retries retries) throws StoreException {
     if (!code().isOutage() || retries.isOver()) {
       throw this;

@@ -147,7 +147,9 @@ public final class StoreMarker {
     return new StoreIdentity(content.storeId(), content.clusterId());
   }
 
-  /** Records the cluster that has accepted the store. */
+  /** Records the cluster that has accepted the store. 
+ * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
+ */
   public void keep(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
       Content changed =

@@ -32,8 +32,9 @@ public record SweepRules(
 
   /**
    * Deletes the files if the snapshot's data key verifies its manifest. A damaged manifest may name
-   * the wrong files.
-   */
+   * the wrong files. 
+ * @throws StoreException if a deletion fails; the remaining files then stay
+ */
   public <F> void deleteStrays(SnapshotId snapshot, List<F> strays, Deletion<F> deletion)
       throws StoreException {
     if (!strays.isEmpty() && namedFiles.areCertain(snapshot)) {

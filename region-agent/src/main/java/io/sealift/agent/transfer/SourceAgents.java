@@ -58,7 +58,9 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     return first(region, ThreadLocalRandom.current().nextLong(), stop, call);
   }
 
-  /** Like {@link #first(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code order}, a random number, ask the same agent first. */
+  /** Like {@link #first(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code order}, a random number, ask the same agent first. 
+ * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region has no live agent
+ */
   public <T> T first(RegionId region, long order, StopSignal stop, Call<T> call)
       throws FailureException {
     FailureException last =

@@ -61,8 +61,9 @@ public record TicketGate(
 
   /**
    * Returns a signal that ends a transfer when its ticket becomes invalid. That takes at most a
-   * tenth of a second after the signer's key, or a right that the ticket needs, was withdrawn.
-   */
+   * tenth of a second after the signer's key, or a right that the ticket needs, was withdrawn. 
+ * @throws HttpRefusalException with status 401 if the request has no ticket
+ */
   public StopSignal untilWithdrawn(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
     String text = text(request);
@@ -75,7 +76,9 @@ public record TicketGate(
     };
   }
 
-  /** Like {@link #untilWithdrawn}, but the signal also ends the work when the ticket expires. */
+  /** Like {@link #untilWithdrawn}, but the signal also ends the work when the ticket expires. 
+ * @throws HttpRefusalException with status 401 if the request has no ticket
+ */
   public StopSignal untilExpiry(HttpServerRequest request, TransferTicket ticket)
       throws HttpRefusalException {
     String text = text(request);

@@ -41,6 +41,9 @@ final class SourceOptions {
 
   /** Opens the directory for a download. */
   interface Directory {
+/** Opens the directory for downloads.
+ * @throws CommandFailure with {@code REFUSED} if it cannot be used as a private directory
+ */
     DownloadDirectory open() throws CommandFailure;
   }
 

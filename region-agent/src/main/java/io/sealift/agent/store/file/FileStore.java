@@ -46,8 +46,9 @@ public final class FileStore implements SegmentStore {
 
   /**
    * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
-   * does not exist.
-   */
+   * does not exist. 
+ * @throws StoreException if the directory cannot be created, or {@code store.json} is damaged
+ */
   public FileStore(Path root, long reserveBytes) throws StoreException {
     this.root = root;
     this.snapshots = root.resolve(StoreLayout.SNAPSHOTS);

@@ -27,8 +27,9 @@ public final class BucketLocation implements StoreLocation {
   /**
    * Creates the S3 client, without sending a request.
    *
-   * @param scratch the agent's directory for segments before their upload
-   */
+   * @param scratch the agent's directory for segments before their upload 
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public BucketLocation(BucketSettings settings, Path scratch, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
