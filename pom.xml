@@ -80,6 +80,8 @@
     <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <okhttp.version>5.5.1</okhttp.version>
+    <okio.version>3.18.1</okio.version>
     <picocli.version>4.7.7</picocli.version>
     <jna.version>5.19.1</jna.version>
     <record-builder.version>52</record-builder.version>
@@ -349,6 +351,30 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.squareup.okhttp3</groupId>
+        <artifactId>okhttp-jvm</artifactId>
+        <version>${okhttp.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Kotlin's annotations are only for compilers. -->
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okio</groupId>
+        <artifactId>okio-jvm</artifactId>
+        <version>${okio.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- Kotlin's annotations are only for compilers. -->
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -505,6 +531,11 @@
         <artifactId>tea</artifactId>
         <version>${aliyun-tea.version}</version>
         <exclusions>
+          <!-- The same classes come with okhttp-jvm. -->
+          <exclusion>
+            <groupId>com.squareup.okhttp3</groupId>
+            <artifactId>okhttp</artifactId>
+          </exclusion>
           <!-- The tests run with the BouncyCastle of the agents. -->
           <exclusion>
             <groupId>org.bouncycastle</groupId>

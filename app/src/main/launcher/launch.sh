@@ -111,7 +111,7 @@ java_options() {
 # services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
 # they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov}-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov,okhttp,okio,kotlin}-*.jar)
   case "${1-}" in
     image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
       context | login | version)

@@ -5,7 +5,10 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.Urls;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
+import io.sealift.net.http.NoResponseException;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ListFilter;
@@ -37,7 +40,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signed calls of the coordinator's REST API. While the coordinator is away, calls that can be
@@ -143,8 +145,8 @@ public final class ApiClient {
     return proxies;
   }
 
-  public WebRequest.Server server() throws IOException {
-    WebRequest.Server server = WebRequest.Server.of(endpoint(), trust, proxies);
+  public HttpTarget server() throws IOException {
+    HttpTarget server = HttpTarget.of(endpoint(), trust, proxies);
     // An anonymous client may trust everybody, so it could not tell whether this machine is meant.
     return settings.hasAuthorities() ? server.orThisMachine() : server;
   }
@@ -185,9 +187,9 @@ public final class ApiClient {
         route, route.repeatable() ? repeat(route, request) : once(route, request, ANSWER_TIMEOUT));
   }
 
-  private <A> A decode(ApiRoute<?, A> route, HttpCall.Answer answer) throws IOException {
+  private <A> A decode(ApiRoute<?, A> route, HttpAnswer answer) throws IOException {
     try {
-      return answer.decode(route.answer());
+      return ApiJson.decode(answer, route.answer());
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("the answer of " + endpoint(), e);
     } catch (IOException e) {
@@ -196,12 +198,12 @@ public final class ApiClient {
     }
   }
 
-  private HttpCall.Answer repeat(ApiRoute<?, ?> route, Object request)
+  private HttpAnswer repeat(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
     Retries retries = new Retries(Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        HttpCall.Answer answer = once(route, request, ANSWER_TIMEOUT);
+        HttpAnswer answer = once(route, request, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -223,14 +225,14 @@ public final class ApiClient {
     }
   }
 
-  // WebRequest sends requests again when their connection breaks, with the same nonce. That can
+  // HttpCall sends requests again when their connection breaks, with the same nonce. That can
   // cause one refused signature.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private HttpCall.Answer once(ApiRoute<?, ?> route, Object request, Duration timeout)
+  private HttpAnswer once(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
@@ -258,7 +260,7 @@ public final class ApiClient {
       Duration limit = outage.connectLimit();
       call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
     }
-    HttpCall.Answer answer;
+    HttpAnswer answer;
     try {
       answer = call.send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
@@ -269,7 +271,8 @@ public final class ApiClient {
         throw unconnected(e);
       }
       // A caller with its own limit has no time for a check, and a missing --ca is no bad path.
-      boolean checks = timeout.equals(ANSWER_TIMEOUT) && !(isUntrusted(e) && trust.isEmpty());
+      boolean checks =
+          timeout.equals(ANSWER_TIMEOUT) && !(CertificateProblem.isUntrusted(e) && trust.isEmpty());
       throw unreachable(checks ? ApiPath.fault(server()).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
@@ -279,7 +282,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // The nonce is new, so WebRequest has sent the request twice, and the first answer was lost.
+      // The nonce is new, so HttpCall has sent the request twice, and the first answer was lost.
       if (refusal.is(Reason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);
@@ -333,39 +336,28 @@ public final class ApiClient {
         cause);
   }
 
-  /**
-   * Whether a handshake has failed because no trusted authority has signed the server's
-   * certificate.
-   */
-  public static boolean isUntrusted(@Nullable Throwable failure) {
-    return failure instanceof SSLException
-        && String.valueOf(failure.getMessage()).contains("PKIX")
-        && CertificateProblem.of(failure).isEmpty();
-  }
-
   private String reason(IOException e) {
     Optional<String> refused = CertificateProblem.of(e);
     if (refused.isPresent()) {
       return "its certificate " + refused.get();
     }
-    if (isUntrusted(e) && !settings.certificates().isEmpty()) {
+    if (CertificateProblem.isUntrusted(e) && !settings.certificates().isEmpty()) {
       return "its certificate is not from the authority in this login; if the cluster has a new"
           + " authority or a proxy that ends TLS, get a new login with 'sealift account"
           + " key-rotate'";
     }
-    if (isUntrusted(e)) {
+    if (CertificateProblem.isUntrusted(e)) {
       return "its certificate is not trusted; name the cluster's ca.pem with 'sealift login --ca'"
           + " or SEALIFT_CA"
           + (trust.isEmpty() ? "" : ", or use neither behind a proxy that ends TLS");
     }
-    if (String.valueOf(e.getMessage()).matches("No (subject alternative|name matching).*")) {
+    if (CertificateProblem.hasWrongName(e)) {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
     }
-    if (String.valueOf(e.getMessage()).contains("unrecognized SSL message")) {
+    if (CertificateProblem.isPlaintextPort(e)) {
       return "this port has no TLS; begin the address with http://";
     }
-    if (String.valueOf(e.getMessage()).contains("end of file from server")
-        && settings.endpoint().getScheme().equals("http")) {
+    if (e instanceof NoResponseException && settings.endpoint().getScheme().equals("http")) {
       return e.getMessage() + "; the address of an installed cluster begins with https://";
     }
     return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

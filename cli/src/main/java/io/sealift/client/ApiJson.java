@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ReleaseHeader;
 import io.sealift.model.release.ReleaseNumber;
+import io.sealift.net.http.HttpAnswer;
 import io.sealift.protocol.api.Open;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
@@ -69,6 +71,26 @@ public final class ApiJson {
       return type.cast(decode(tree, type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
+    }
+  }
+
+  /**
+   * Decodes the body of a response.
+   *
+   * @throws NewerReleaseException if the body is unreadable and the server has a newer release
+   */
+  public static <T> T decode(HttpAnswer answer, Class<T> type) throws IOException {
+    try {
+      return decode(answer.body(), type);
+    } catch (IOException e) {
+      Optional<ReleaseNumber> server = ReleaseHeader.newer(answer.release());
+      if (server.isEmpty()
+          || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) {
+        throw e;
+      }
+      IOException newer = new NewerReleaseException(server);
+      newer.initCause(e);
+      throw newer;
     }
   }
 

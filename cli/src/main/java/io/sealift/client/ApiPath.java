@@ -4,7 +4,7 @@ import io.sealift.net.dial.HiddenFaults;
 import io.sealift.net.dial.PathFault;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.security.tls.ShownCertificate;
 import java.io.IOException;
 import java.net.URI;
@@ -22,7 +22,7 @@ public final class ApiPath {
   public static void requireGood(URI api, Map<String, String> environment, IOException failure)
       throws IOException {
     var anybody = Optional.of(ShownCertificate.trustingAll(Optional.empty()).getSocketFactory());
-    Optional<String> fault = fault(WebRequest.Server.of(api, anybody, new Proxies(environment)));
+    Optional<String> fault = fault(HttpTarget.of(api, anybody, new Proxies(environment)));
     if (fault.isPresent()) {
       throw new NoCoordinatorException(
           "cannot reach %s: %s".formatted(api, fault.get()), Optional.empty(), failure);
@@ -30,7 +30,7 @@ public final class ApiPath {
   }
 
   /** Without TLS, the likelier mistake is an address that lacks the s of https. */
-  static Optional<String> fault(WebRequest.Server api) {
+  static Optional<String> fault(HttpTarget api) {
     return api.trust()
         .flatMap(tls -> HiddenFaults.of(api.dialer(), PortKind.API, api.trust()))
         .map(PathFault::toString);

@@ -2,6 +2,7 @@ package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.SiteApi;
+import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ClusterSockets;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.ShownCertificate;
@@ -44,7 +45,7 @@ public record PinnedCluster(ApiClient server, List<X509Certificate> authorities)
       // Anybody can show the authority's certificate. Only this handshake proves the server.
       return Optional.of(new PinnedCluster(server, authoritiesOf(server)));
     } catch (IOException e) {
-      if (ApiClient.isUntrusted(e.getCause())) {
+      if (CertificateProblem.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
             "%s answers for the cluster with a certificate of another authority, so no secret was sent: a proxy or firewall ends TLS; use the coordinator's own address and port, or let TLS pass unchanged"
                 .formatted(url),

@@ -2,13 +2,14 @@ package io.sealift.app.doctor;
 
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
-import io.sealift.client.HttpCall;
 import io.sealift.client.report.ShellWord;
 import io.sealift.net.dial.PathCheck;
 import io.sealift.net.dial.PathFault;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.Endpoint;
@@ -47,7 +48,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
   }
 
   /** Asks for a page that needs no login. */
-  static HttpCall.Answer get(String bindHost, int port, boolean hasTls, String path)
+  static HttpAnswer get(String bindHost, int port, boolean hasTls, String path)
       throws IOException, InterruptedException {
     URI url = URI.create((hasTls ? "https://" : "http://") + here(bindHost, port) + path);
     try (HttpCall call =
@@ -55,7 +56,7 @@ record LocalService(Role role, Optional<Path> file, List<PathCheck> ports) {
             "GET",
             url,
             Map.of(),
-            WebRequest.Server.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE),
+            HttpTarget.of(url, Optional.of(NetworkChecks.anyCertificate()), Proxies.NONE),
             TIMEOUT)) {
       return call.send(new byte[0], MAX_ANSWER_BYTES);
     }

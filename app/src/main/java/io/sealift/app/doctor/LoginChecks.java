@@ -12,7 +12,7 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.PathCheck;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Way;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.operations.doctor.Checklist;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.api.Reason;
@@ -21,6 +21,7 @@ import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.view.HostApi;
+import io.sealift.security.tls.CertificateProblem;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ record LoginChecks(
     return results;
   }
 
-  private List<CheckResult> api(WebRequest.Server server) {
+  private List<CheckResult> api(HttpTarget server) {
     Dialer dialer = server.dialer();
     Way way;
     try (Dialed dialed =
@@ -102,8 +103,9 @@ record LoginChecks(
       way = dialed.way();
     } catch (IOException e) {
       boolean hasProxy = dialer.ways().get(0).proxy().isPresent();
-      boolean lacksName = String.valueOf(e.getMessage()).contains("No subject alternative");
-      if ((ApiClient.isUntrusted(e) || lacksName) && (hasProxy || !settings.hasAuthorities())) {
+      boolean lacksName = CertificateProblem.hasWrongName(e);
+      if ((CertificateProblem.isUntrusted(e) || lacksName)
+          && (hasProxy || !settings.hasAuthorities())) {
         return List.of(
             CheckResult.failed(
                 "certificate",

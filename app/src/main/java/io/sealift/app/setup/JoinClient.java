@@ -14,6 +14,7 @@ import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.security.authority.JoinToken;
+import io.sealift.security.tls.CertificateProblem;
 import io.sealift.security.tls.ClusterSockets;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
@@ -76,7 +77,7 @@ record JoinClient(
           .withProxyOf(environment)
           .call(SiteApi.GET_AUTHORITY);
     } catch (IOException e) {
-      if (ApiClient.isUntrusted(e.getCause())) {
+      if (CertificateProblem.isUntrusted(e.getCause())) {
         throw CommandFailure.refused(
             "%s has no certificate of this site's cluster for that name; copy the line that the server has printed, and use no proxy that ends TLS"
                 .formatted(url),

@@ -1,10 +1,10 @@
 package io.sealift.client.download;
 
-import io.sealift.client.HttpCall;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.net.http.HttpCall;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import java.io.EOFException;

@@ -1,12 +1,12 @@
 package io.sealift.client.download;
 
-import io.sealift.client.HttpCall;
 import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.Retries;
 import io.sealift.security.tls.CertificateProblem;
@@ -153,7 +153,6 @@ public final class WebClient {
   private HttpCall request(Address address, Address current, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, String> all = new TreeMap<>(headers);
-    all.putAll(Map.of("User-Agent", "sealift", "Accept", "*/*", "Accept-Encoding", "identity"));
     current.authorization().ifPresent(value -> all.put("Authorization", value));
     HttpCall response;
     String server;
@@ -164,7 +163,7 @@ public final class WebClient {
               "GET",
               current.target(),
               all,
-              WebRequest.Server.of(current.target(), trust(current), proxies),
+              HttpTarget.of(current.target(), trust(current), proxies),
               stall);
     } catch (IOException e) {
       throw CommandFailure.usage(reason(e), e);

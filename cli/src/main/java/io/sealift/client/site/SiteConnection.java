@@ -1,7 +1,6 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiJson;
-import io.sealift.client.HttpCall;
 import io.sealift.client.RestFailure;
 import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
@@ -11,7 +10,9 @@ import io.sealift.net.dial.AgentPorts;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.Way;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
@@ -32,8 +33,7 @@ import java.util.Map;
  * One agent that has proved itself, and this host's proof for it. It is useless after a restart of
  * the agent, and after 30 minutes. Safe for use by many threads.
  */
-record SiteConnection(
-    SiteAgentJson agent, WebRequest.Server server, Greeting greeting, HostProof proof) {
+record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting, HostProof proof) {
   /** The agent is nearby. This is enough for one lost packet. */
   private static final Duration REACH = Duration.ofMillis(1500);
 
@@ -53,16 +53,14 @@ record SiteConnection(
     while (true) {
       // Only the greeting tells the agent from a machine with the same address in another network.
       Dialer rest = new Dialer(left);
-      var anybody =
-          new WebRequest.Server(rest, CertificateTrust.context(any -> {}).getSocketFactory());
+      var anybody = new HttpTarget(rest, CertificateTrust.context(any -> {}).getSocketFactory());
       HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
-        var server =
-            new WebRequest.Server(
-                rest, CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
         // The greeting has proved its own connection, which saves a handshake.
-        anybody.handOver(server);
+        HttpTarget server =
+            anybody.pinnedTo(
+                CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
         HostProof proof = HostProof.of(key, region, greeting.challenge());
         if (HostProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
@@ -107,7 +105,7 @@ record SiteConnection(
   }
 
   private static HttpCall prepare(
-      WebRequest.Server agent, ApiRoute<?, ?> route, Map<String, String> headers) {
+      HttpTarget agent, ApiRoute<?, ?> route, Map<String, String> headers) {
     URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
     return new HttpCall(route.method(), uri, ReleaseHeader.addedTo(headers), agent, TIMEOUT)
         .reachingWithin(REACH);
@@ -115,11 +113,11 @@ record SiteConnection(
 
   private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
       throws IOException, InterruptedException {
-    HttpCall.Answer answer =
+    HttpAnswer answer =
         call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {
-        return answer.decode(route.answer());
+        return ApiJson.decode(answer, route.answer());
       } catch (NewerReleaseException e) {
         throw UpgradeNeededException.toRead("its answer", e);
       } catch (IOException e) {

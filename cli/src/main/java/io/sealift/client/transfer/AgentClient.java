@@ -8,7 +8,6 @@ import io.sealift.blocks.transfer.RefusedByPeerException;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentSender;
 import io.sealift.client.ApiJson;
-import io.sealift.client.HttpCall;
 import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureCode;
@@ -22,7 +21,9 @@ import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.Way;
 import io.sealift.net.http.BlockConnection;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.Open;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
@@ -68,7 +69,7 @@ public final class AgentClient {
 
   private final SecureRandom random = new SecureRandom();
 
-  private final WebRequest.Server server;
+  private final HttpTarget server;
   private final AgentPorts ports;
   private final Endpoint endpoint;
   private final Duration stallLimit;
@@ -109,7 +110,7 @@ public final class AgentClient {
     endpoint = ports.first();
     this.stallLimit = stallLimit;
     server =
-        new WebRequest.Server(
+        new HttpTarget(
             ports.control().orThrough(offer.proxies()),
             CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
   }
@@ -184,7 +185,7 @@ public final class AgentClient {
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
     HttpCall call = prepare("POST", path, disk);
-    HttpCall.Answer answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
+    HttpAnswer answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
     return ready(answer, call.connection().way());
   }
 
@@ -196,7 +197,7 @@ public final class AgentClient {
    * Takes only the port from the agent's answer, so that an agent cannot send the client to another
    * machine.
    */
-  Announced ready(HttpCall.Answer answer, Way proved) throws IOException {
+  Announced ready(HttpAnswer answer, Way proved) throws IOException {
     SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
     return new Announced(ports.block(proved, ready.endpoint().port()), ready.transferId());
   }
@@ -210,7 +211,7 @@ public final class AgentClient {
   /** Returns the list of a disk's segments, after checking it against the coordinator's digest. */
   public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
-    HttpCall.Answer answer =
+    HttpAnswer answer =
         send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
@@ -239,9 +240,9 @@ public final class AgentClient {
         : LocalFileException.of(e);
   }
 
-  private static <T> T decode(HttpCall.Answer answer, Class<T> type) throws IOException {
+  private static <T> T decode(HttpAnswer answer, Class<T> type) throws IOException {
     try {
-      return answer.decode(type);
+      return ApiJson.decode(answer, type);
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("the agent's answer", e);
     } catch (IOException e) {
@@ -261,9 +262,9 @@ public final class AgentClient {
         stallLimit);
   }
 
-  private HttpCall.Answer send(HttpCall call, byte[] body, int maxBytes)
+  private HttpAnswer send(HttpCall call, byte[] body, int maxBytes)
       throws IOException, InterruptedException {
-    HttpCall.Answer answer;
+    HttpAnswer answer;
     try {
       answer = call.send(body, maxBytes);
     } catch (IOException e) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ApiJson;
-import io.sealift.client.HttpCall;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
@@ -14,6 +13,7 @@ import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.Way;
 import io.sealift.net.http.BlockConnection;
+import io.sealift.net.http.HttpAnswer;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.SegmentTransfer;
 import io.sealift.protocol.message.StrictJson;
@@ -109,7 +109,7 @@ class AgentClientTest {
         .hasMessage("the agent's answer is malformed");
   }
 
-  private static HttpCall.Answer received(Object body) throws IOException {
-    return new HttpCall.Answer(200, ApiJson.encode(body), "");
+  private static HttpAnswer received(Object body) throws IOException {
+    return new HttpAnswer(200, ApiJson.encode(body), "", "");
   }
 }

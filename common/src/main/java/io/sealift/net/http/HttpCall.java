@@ -1,30 +1,42 @@
-package io.sealift.client;
+package io.sealift.net.http;
 
-import io.sealift.client.report.Amounts;
-import io.sealift.model.release.NewerReleaseException;
+import static java.util.Objects.requireNonNull;
+
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.model.release.ReleaseNumber;
 import io.sealift.net.dial.Dialed;
-import io.sealift.net.http.WebRequest;
-import io.sealift.net.http.WebResponse;
+import io.sealift.net.dial.HttpProxy;
+import io.sealift.net.dial.Urls;
+import io.sealift.net.http.OkHttpSockets.Blocking;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import okhttp3.Call;
+import okhttp3.ConnectionPool;
+import okhttp3.Interceptor;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.AsyncTimeout;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP request: a short one with {@link #send}, or a download with {@link #open}. The
- * connection has its own thread, because a blocked connection notices no interrupt. The object is
- * confined to the caller's thread.
+ * One HTTP/1.1 request through OkHttp: a short one with {@link #send} or {@link #fetch}, or a
+ * download with {@link #open}. It follows no redirect and decompresses nothing. It repeats the
+ * request only if a reused connection ends before the first byte of the response, because the
+ * server has then most likely closed it as idle. Confined to one thread.
  */
 public final class HttpCall implements AutoCloseable {
   /** How many times its timeout a short answer may take, so that a trickle of bytes ends, too. */
@@ -33,77 +45,37 @@ public final class HttpCall implements AutoCloseable {
   /** A download that gets fewer bytes within its timeout has stalled. */
   private static final int LEAST_BYTES = 1 << 10;
 
-  private final WebRequest request;
+  private final String method;
+  private final URI url;
+  private final Map<String, String> headers;
+  private final HttpTarget target;
   private final Duration timeout;
-  private final ExecutorService worker =
-      Executors.newSingleThreadExecutor(
-          work -> {
-            Thread thread = new Thread(work, "http-call");
-            thread.setDaemon(true);
-            return thread;
-          });
-  private Optional<Duration> connectLimit = Optional.empty();
-  private boolean isConnected;
-  private Optional<WebResponse> response = Optional.empty();
   private Duration reach = Duration.ofSeconds(5);
-
-  /** The status, the body and the {@link ReleaseHeader} of a response. */
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
-  public record Answer(int status, byte[] body, String release) {
-    /** A newer server's answer that this release cannot read is not malformed, but too new. */
-    public <T> T decode(Class<T> type) throws IOException {
-      try {
-        return ApiJson.decode(body, type);
-      } catch (IOException e) {
-        Optional<ReleaseNumber> server = ReleaseHeader.newer(release);
-        if (server.isEmpty()
-            || NewerReleaseException.in(e).flatMap(NewerReleaseException::needed).isPresent()) {
-          throw e;
-        }
-        IOException newer = new NewerReleaseException(server);
-        newer.initCause(e);
-        throw newer;
-      }
-    }
-  }
+  private Optional<Duration> connectLimit = Optional.empty();
+  private boolean hasDeadlines = true;
+  private volatile boolean isCancelled;
+  private volatile @Nullable Call call;
+  private @Nullable DialedSocket socket;
+  private @Nullable Response response;
 
   /**
    * Prepares a request, and sends nothing yet.
    *
-   * @param timeout until the answer's head has arrived, and then for each read
+   * @param timeout for the connection, then for the response's head, and then for each read
    */
   public HttpCall(
-      String method,
-      URI uri,
-      Map<String, String> headers,
-      WebRequest.Server server,
-      Duration timeout) {
+      String method, URI url, Map<String, String> headers, HttpTarget target, Duration timeout) {
+    this.method = method;
+    this.url = URI.create(url.toASCIIString());
+    this.headers = headers;
+    this.target = target;
     this.timeout = timeout;
-    request = new WebRequest(server, method, uri, headers, timeout);
   }
 
-  /**
-   * Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. Socket timeouts
-   * cannot do that: they ignore the lookup, and start again with each step.
-   */
+  /** Limits the time for the name lookup, TCP, a proxy's tunnel and TLS together. */
   public HttpCall connectingWithin(Duration limit) {
     connectLimit = Optional.of(limit);
     return this;
-  }
-
-  /** Sends the request, and reads the whole answer. Another call can then use the connection. */
-  public Answer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
-    try {
-      connect();
-      WebResponse head = within(timeout, () -> request.send(body));
-      response = Optional.of(head);
-      return new Answer(
-          head.status(),
-          within(timeout.multipliedBy(MAX_ROUNDS), () -> request.finish(head, maxAnswerBytes)),
-          head.header(ReleaseHeader.NAME));
-    } finally {
-      close();
-    }
   }
 
   /** Limits the time for TCP alone, which a busy machine does not prolong. */
@@ -112,105 +84,298 @@ public final class HttpCall implements AutoCloseable {
     return this;
   }
 
-  /** Sends the request, and waits for the head of the answer. The caller must close the call. */
+  /**
+   * Sends the request, and reads the whole response. Another call can then use the connection.
+   *
+   * @throws NoResponseException if the server closes the connection without a response
+   * @throws IOException if the dialer fails, or the response is late, malformed, cut or too long
+   */
+  public HttpAnswer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
+    try {
+      execute(request(body).build());
+      byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes));
+      return new HttpAnswer(status(), answer, header(ReleaseHeader.NAME), header("Location"));
+    } catch (IOException e) {
+      throw unlessInterrupted(e);
+    } finally {
+      close();
+    }
+  }
+
+  /**
+   * Runs {@link #send} on a new thread. The timeout limits only each read, so the caller needs its
+   * own deadline. The request ends when the result is cancelled or times out.
+   */
+  public CompletableFuture<HttpAnswer> fetch(byte[] body, int maxAnswerBytes) {
+    hasDeadlines = false;
+    CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    var unused = answer.whenComplete((result, problem) -> abort());
+    Runnable work =
+        () -> {
+          try {
+            answer.complete(send(body, maxAnswerBytes));
+          } catch (IOException | InterruptedException e) {
+            answer.completeExceptionally(e);
+          }
+        };
+    Thread thread = new Thread(work, "http-call");
+    thread.setDaemon(true);
+    thread.setUncaughtExceptionHandler((ended, e) -> answer.completeExceptionally(e));
+    thread.start();
+    return answer;
+  }
+
+  /**
+   * Sends the request, and waits for the head of the response. The caller must close the call.
+   *
+   * @throws IOException if the dialer fails, or the head is late, malformed or cut
+   */
   public void open() throws IOException, InterruptedException {
     reach = timeout;
-    connect();
-    response = Optional.of(within(timeout, () -> request.send(new byte[0])));
+    try {
+      execute(request(new byte[0]).header("Connection", "close").build());
+    } catch (IOException e) {
+      throw unlessInterrupted(e);
+    }
   }
 
   /** Tells how the server was reached, and which certificate it has shown. */
   public Dialed connection() {
-    return request.connection();
+    return requireNonNull(socket).dialed;
   }
 
   /** Whether {@link #send} has reached the server, even if it failed afterwards. */
   public boolean isConnected() {
-    return isConnected;
+    return socket != null;
   }
 
   public int status() {
-    return response.orElseThrow().status();
+    return requireNonNull(response).code();
   }
 
   /** Returns an empty text for a missing header. */
   public String header(String name) {
-    return response.orElseThrow().header(name);
+    return Objects.toString(requireNonNull(response).header(name), "");
   }
 
   /** The announced length of the body, or -1. */
   public long length() {
-    return response.orElseThrow().length();
+    return requireNonNull(response).body().contentLength();
   }
 
-  /** Whether the body has an end mark. Without the mark, {@link #read} fails. */
   public boolean isChunked() {
-    return response.orElseThrow().isChunked();
+    return header("Transfer-Encoding").equalsIgnoreCase("chunked");
   }
 
   /**
-   * Reads the next bytes of the body into the array. Returns none at the end, even an early one.
+   * Reads the next bytes of the body into the array. Returns none at the end of the body, even if
+   * that comes before its {@link #length}.
+   *
+   * @throws IOException if the body stalls, or a chunked body is malformed or cut
    */
   public ByteBuffer read(byte[] piece) throws IOException, InterruptedException {
-    return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
+    try {
+      return ByteBuffer.wrap(piece, 0, within(timeout, () -> fill(piece)));
+    } catch (IOException e) {
+      throw unlessInterrupted(e);
+    }
   }
 
-  /** A separate step, so that a connection that comes too late sends no request. */
-  private void connect() throws IOException, InterruptedException {
-    isConnected =
-        within(
-            connectLimit.orElse(timeout),
-            () -> {
-              request.connect(reach);
-              return true;
-            });
+  private Request.Builder request(byte[] body) throws IOException {
+    // Only a forwarding proxy sees the URL's host. OkHttp would refuse an IPv6 address with a zone.
+    String host = target.forwarder().isPresent() ? Urls.hostHeader(url) : "0.0.0.0";
+    String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
+    boolean hasBody = body.length > 0 || method.equals("POST");
+    try {
+      Request.Builder request =
+          new Request.Builder()
+              .url("http://" + host + url.getRawPath() + query)
+              .method(method, hasBody ? RequestBody.create(body) : null)
+              .header("Host", Urls.hostHeader(url))
+              .header("User-Agent", "sealift")
+              .header("Accept", "*/*")
+              .header("Accept-Encoding", "identity");
+      headers.forEach(request::header);
+      target
+          .forwarder()
+          .flatMap(HttpProxy::authorization)
+          .ifPresent(login -> request.header("Proxy-Authorization", login));
+      return request;
+    } catch (IllegalArgumentException mayQuoteASecret) {
+      throw new IOException("the head of the request has a control character, or is not ASCII");
+    }
+  }
+
+  private void execute(Request request) throws IOException {
+    OkHttpClient.Builder client =
+        OkHttpSockets.client(target, () -> within(connectLimit.orElse(timeout), this::dial))
+            .addNetworkInterceptor(chain -> within(timeout, () -> exchange(chain)));
+    try {
+      execute(client, request);
+    } catch (IOException e) {
+      if (socket == null
+          || !socket.mayBeStale()
+          || isCancelled
+          || e instanceof SocketTimeoutException) {
+        throw e;
+      }
+      // The other idle connections may be stale too, so the second attempt gets an empty pool.
+      execute(client.connectionPool(new ConnectionPool(0, 1, TimeUnit.SECONDS)), request);
+    }
+  }
+
+  private void execute(OkHttpClient.Builder client, Request request) throws IOException {
+    Call attempt = client.build().newCall(request);
+    call = attempt;
+    requireWanted();
+    attempt.execute();
+  }
+
+  private Dialed dial() throws IOException {
+    return target.trust().isPresent()
+        ? target.dialer().openTls(target.trust().get(), reach, timeout, this::requireWanted)
+        : target.dialer().open(reach, this::requireWanted);
+  }
+
+  /** Sends the request on the connection that OkHttp has chosen, and stores the response. */
+  private Response exchange(Interceptor.Chain chain) throws IOException {
+    DialedSocket chosen = (DialedSocket) requireNonNull(chain.connection()).socket();
+    socket = chosen;
+    chosen.startRequest();
+    chosen.setSoTimeout(Math.toIntExact(timeout.toMillis()));
+    try {
+      Response head = chain.proceed(chain.request());
+      requireClearFraming(head);
+      response = head;
+      // Hides the status, because OkHttp repeats even a POST after a 503 with "Retry-After: 0".
+      return head.newBuilder().code(HttpURLConnection.HTTP_OK).build();
+    } catch (IOException | IllegalStateException e) { // The latter is for a negative status.
+      throw chosen.explain(e);
+    }
+  }
+
+  /** OkHttp would guess where such a body ends, so a download could get wrong bytes. */
+  private static void requireClearFraming(Response head) throws IOException {
+    Set<String> encodings = Set.copyOf(head.headers("Transfer-Encoding"));
+    if (encodings.size() > 1 || Set.copyOf(head.headers("Content-Length")).size() > 1) {
+      throw new IOException("the server announces different lengths");
+    }
+    if (head.body().contentLength() < -1
+        || !encodings.stream().allMatch("chunked"::equalsIgnoreCase)
+        || head.headers().names().stream().anyMatch(HttpCall::isPaddedFramingHeader)) {
+      throw new ProtocolException();
+    }
+  }
+
+  private static boolean isPaddedFramingHeader(String name) {
+    return !name.equals(name.strip())
+        && name.strip().matches("(?i)Content-Length|Transfer-Encoding");
+  }
+
+  private byte[] readAll(int maxBytes) throws IOException {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    byte[] piece = new byte[8 << 10];
+    for (int count = readSome(piece, 0); count >= 0; count = readSome(piece, 0)) {
+      if (count > maxBytes - all.size()) {
+        throw new IOException("the answer has more than %d bytes".formatted(maxBytes));
+      }
+      all.write(piece, 0, count);
+    }
+    return all.toByteArray();
   }
 
   private int fill(byte[] piece) throws IOException {
-    WebResponse body = response.orElseThrow();
     int filled = 0;
-    while (filled < LEAST_BYTES || (filled < piece.length && body.hasInput())) {
-      int count = body.read(piece, filled);
-      if (count < 0) {
-        break;
+    try {
+      while (filled < LEAST_BYTES || (filled < piece.length && requireNonNull(socket).hasInput())) {
+        int count = readSome(piece, filled);
+        if (count < 0) {
+          break;
+        }
+        filled += count;
       }
-      filled += count;
+    } catch (EOFException e) {
+      // With an announced length, the caller keeps these bytes and reports how many are missing.
+      if (isChunked()) {
+        throw e;
+      }
     }
     return filled;
   }
 
-  /** The socket's timeout limits each pause of an answer, but not a trickle or the sending. */
-  private <T> T within(Duration limit, Callable<T> step) throws IOException, InterruptedException {
+  private int readSome(byte[] into, int offset) throws IOException {
+    DialedSocket source = requireNonNull(socket);
+    source.resetFramingLimit();
     try {
-      return worker.submit(step).get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      IOException stalled = stalled(e);
-      throw isConnected || connectLimit.isEmpty()
-          ? stalled
-          : new SocketTimeoutException("the connection timed out");
-    } catch (ExecutionException e) {
-      // The handshake of TLS reads, too. Only its message tells a read from a failed connect.
-      if (e.getCause() instanceof SocketTimeoutException late
-          && String.valueOf(late.getMessage()).startsWith("Read")) {
-        throw stalled(e);
-      }
-
-      throw e.getCause() instanceof IOException problem ? problem : new IOException(e.getCause());
+      return requireNonNull(response).body().source().read(into, offset, into.length - offset);
+    } catch (IOException e) {
+      throw source.explain(e);
     }
   }
 
-  private IOException stalled(Exception cause) {
-    request.close();
-    String time =
-        timeout.toSeconds() > 0
-            ? Amounts.duration(timeout.toSeconds())
-            : timeout.toMillis() + " ms";
-    return new IOException("nothing has moved for " + time, cause);
+  /** Runs a step with a deadline. The socket's timeout limits neither a trickle nor the sending. */
+  private <T> T within(Duration limit, Blocking<T> step) throws IOException {
+    if (!hasDeadlines) {
+      return step.run();
+    }
+    AsyncTimeout watchdog =
+        new AsyncTimeout() {
+          @Override
+          protected void timedOut() {
+            abort();
+          }
+        };
+    watchdog.deadlineNanoTime(System.nanoTime() + limit.toNanos());
+    watchdog.enter();
+    try {
+      return step.run();
+    } catch (IOException e) {
+      boolean isLate = System.nanoTime() - watchdog.deadlineNanoTime() >= 0;
+      throw isLate || (isConnected() && e instanceof SocketTimeoutException) ? stalled(e) : e;
+    } finally {
+      watchdog.exit();
+    }
+  }
+
+  private IOException stalled(IOException cause) {
+    abort();
+    if (!isConnected() && connectLimit.isPresent()) {
+      return new SocketTimeoutException("the connection timed out");
+    }
+    long seconds = timeout.toSeconds();
+    String time = seconds % 60 == 0 ? timeout.toMinutes() + " min" : seconds + " s";
+    return new IOException(
+        "nothing has moved for " + (seconds > 0 ? time : timeout.toMillis() + " ms"), cause);
+  }
+
+  /** An interrupt closes the socket's channel, so it first shows as a failed read or write. */
+  private static IOException unlessInterrupted(IOException failure) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return failure;
+  }
+
+  private void requireWanted() throws IOException {
+    if (isCancelled || Thread.currentThread().isInterrupted()) {
+      throw new IOException("the request was cancelled");
+    }
+  }
+
+  /** Closes the connection, unless it is back in the pool. Any thread may call this. */
+  private void abort() {
+    isCancelled = true;
+    Call running = call;
+    if (running != null) {
+      running.cancel();
+    }
   }
 
   @Override
   public void close() {
-    request.close();
-    worker.shutdown();
+    abort();
+    if (response != null) {
+      response.close();
+    }
   }
 }

@@ -34,7 +34,7 @@ public final class PinnedClients {
   }
 
   /** Prepares a request to the agent's control port, which must show the registered certificate. */
-  public WebRequest request(
+  public HttpCall request(
       AgentRegistered agent,
       String method,
       String path,
@@ -44,11 +44,11 @@ public final class PinnedClients {
         clients.get(
             agent.certificateSha256(),
             sha256 -> CertificateTrust.pinned(sha256, own).getSocketFactory());
-    return new WebRequest(
-        new WebRequest.Server(AgentPorts.of(agent).control(), trust),
+    return new HttpCall(
         method,
         URI.create("https://" + agent.controlEndpoint() + path),
         ReleaseHeader.addedTo(headers),
+        new HttpTarget(AgentPorts.of(agent).control(), trust),
         timeout);
   }
 }

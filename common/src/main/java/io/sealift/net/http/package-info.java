@@ -1,4 +1,7 @@
-/** The blocking HTTP client for agents' block ports. Agents and the command line use it. */
+/**
+ * HTTP clients: {@code BlockConnection} for agents' block ports, and {@code HttpCall}, an adapter
+ * for OkHttp, for all other requests. Both get their connections from the dialer.
+ */
 @NullMarked
 package io.sealift.net.http;
 

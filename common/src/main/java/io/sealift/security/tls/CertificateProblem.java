@@ -1,10 +1,16 @@
 package io.sealift.security.tls;
 
 import java.io.IOException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** Explains why a server's certificate was refused. */
 public final class CertificateProblem {
@@ -24,5 +30,34 @@ public final class CertificateProblem {
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether a handshake failed because no trusted authority has signed the certificate. */
+  public static boolean isUntrusted(@Nullable Throwable failure) {
+    return failure instanceof SSLException
+        && of(failure).isEmpty()
+        && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .anyMatch(
+                cause ->
+                    cause instanceof CertPathBuilderException
+                        || cause instanceof CertPathValidatorException);
+  }
+
+  /**
+   * Whether a handshake failed because the certificate is for another host. In the JDK, only the
+   * name check throws a bare {@link CertificateException}. Our check of a pinned certificate does
+   * so too, so do not use this for agents.
+   */
+  public static boolean hasWrongName(Throwable failure) {
+    return failure instanceof SSLException
+        && failure.getCause() instanceof CertificateException refusal
+        && refusal.getClass() == CertificateException.class
+        && refusal.getCause() == null;
+  }
+
+  /** Whether the server answered without TLS. The JDK tells this only in its message. */
+  public static boolean isPlaintextPort(Throwable failure) {
+    return failure instanceof SSLException
+        && String.valueOf(failure.getMessage()).contains("unrecognized SSL message");
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.security.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -43,7 +44,9 @@ public final class ReloadingTrust extends X509ExtendedTrustManager {
 
   private void check(X509Certificate[] chain, Check check) throws CertificateException {
     CertificateException refusal =
-        new CertificateException("PKIX path building failed: no authorities");
+        new CertificateException(
+            "PKIX path building failed: no authorities",
+            new CertPathBuilderException("no authorities"));
     for (Source source : sources) {
       try {
         List<X509Certificate> authorities = source.read(List.of(chain));

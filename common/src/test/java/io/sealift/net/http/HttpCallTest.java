@@ -1,11 +1,10 @@
-package io.sealift.client;
+package io.sealift.net.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.WebRequest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,23 +38,19 @@ class HttpCallTest {
     server.close();
   }
 
-  private Future<HttpCall.Answer> call(Duration timeout) throws IOException {
+  private Future<HttpAnswer> call(Duration timeout) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
     HttpCall call =
         new HttpCall(
-            "GET",
-            uri,
-            Map.of(),
-            WebRequest.Server.of(uri, Optional.empty(), Proxies.NONE),
-            timeout);
-    FutureTask<HttpCall.Answer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
+            "GET", uri, Map.of(), HttpTarget.of(uri, Optional.empty(), Proxies.NONE), timeout);
+    FutureTask<HttpAnswer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;
   }
 
   @Test
   void anAnswerThatKeepsMovingMayTakeLongerThanTheTimeout() throws Exception {
-    Future<HttpCall.Answer> answer = call(Duration.ofSeconds(3));
+    Future<HttpAnswer> answer = call(Duration.ofSeconds(3));
     try (Socket socket = server.accept()) {
       socket.getOutputStream().write(HEAD.getBytes(US_ASCII));
       socket.setSoTimeout(100);
@@ -73,7 +68,7 @@ class HttpCallTest {
   @ParameterizedTest
   @ValueSource(strings = {"", HEAD + "x"})
   void anAnswerThatStopsIsGivenUpAndItsConnectionIsClosed(String beginning) throws Exception {
-    Future<HttpCall.Answer> answer = call(Duration.ofMillis(500));
+    Future<HttpAnswer> answer = call(Duration.ofMillis(500));
     try (Socket socket = server.accept()) {
       socket.getOutputStream().write(beginning.getBytes(US_ASCII));
 

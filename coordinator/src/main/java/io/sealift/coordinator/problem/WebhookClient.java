@@ -8,7 +8,9 @@ import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.Quotation;
@@ -69,7 +71,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     String body = StrictJson.text(Map.of("text", text(events), "events", events));
     return send(url.get(), body)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .thenApply(WebRequest.Reply::status)
+        .thenApply(HttpAnswer::status)
         .thenApply(status -> Optional.of("HTTP status " + status).filter(any -> status / 100 != 2))
         // The exception's own message may repeat the URL.
         .exceptionally(
@@ -85,11 +87,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
   }
 
-  private static CompletableFuture<WebRequest.Reply> send(URI url, String body) {
+  private static CompletableFuture<HttpAnswer> send(URI url, String body) {
     try {
-      var server = WebRequest.Server.of(url, Optional.empty(), Proxies.NONE);
-      return new WebRequest(
-              server, "POST", url, Map.of("content-type", "application/json"), TIMEOUT)
+      var server = HttpTarget.of(url, Optional.empty(), Proxies.NONE);
+      return new HttpCall("POST", url, Map.of("content-type", "application/json"), server, TIMEOUT)
           .fetch(body.getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);

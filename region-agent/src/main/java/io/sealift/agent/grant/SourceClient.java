@@ -14,8 +14,9 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.PinnedClients;
-import io.sealift.net.http.WebRequest;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CodedRefusal;
 import io.sealift.protocol.message.PeerJson;
@@ -77,7 +78,7 @@ public final class SourceClient {
   public DataKey request(
       AgentRegistered agent, String ticket, SealId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
-    WebRequest request =
+    HttpCall request =
         request(agent, new SignedCall("POST", GRANTS, ticket), trace, ANSWER_TIMEOUT);
     return open(
         grantKeys,
@@ -116,7 +117,7 @@ public final class SourceClient {
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
-    WebRequest request =
+    HttpCall request =
         request(
             agent,
             new SignedCall("POST", SurveyReply.PATH + snapshot, ticket),
@@ -147,7 +148,7 @@ public final class SourceClient {
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
   public record SurveyQuestion(byte[] question) {}
 
-  private WebRequest request(
+  private HttpCall request(
       AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
     Map<String, String> headers =
         Map.of(
@@ -161,18 +162,18 @@ public final class SourceClient {
   }
 
   private static String answer(
-      AgentRegistered agent, CompletableFuture<WebRequest.Reply> sent, StopSignal stop)
+      AgentRegistered agent, CompletableFuture<HttpAnswer> sent, StopSignal stop)
       throws FailureException {
-    WebRequest.Reply response =
+    HttpAnswer response =
         await(sent.orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS), agent, stop);
     if (response.status() != 200) {
-      throw refused(agent.agentId(), response.status(), response.body());
+      throw refused(agent.agentId(), response.status(), response.text());
     }
-    return response.body();
+    return response.text();
   }
 
-  private static WebRequest.Reply await(
-      CompletableFuture<WebRequest.Reply> answer, AgentRegistered agent, StopSignal stop)
+  private static HttpAnswer await(
+      CompletableFuture<HttpAnswer> answer, AgentRegistered agent, StopSignal stop)
       throws FailureException {
     try {
       while (true) {

@@ -5,8 +5,8 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.HttpAnswer;
 import io.sealift.net.http.PinnedClients;
-import io.sealift.net.http.WebRequest;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CodedRefusal;
 import io.sealift.protocol.message.KeyTrial;
@@ -76,14 +76,14 @@ public final class AgentCalls {
                 response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));
   }
 
-  private static Optional<FailureCode> reason(WebRequest.Reply response) {
+  private static Optional<FailureCode> reason(HttpAnswer response) {
     if (response.status() == 200) {
       return Optional.empty();
     }
     try {
       return Optional.of(
           switch (response.status()) {
-            case 403 -> CodedRefusal.read(response.body()).code();
+            case 403 -> CodedRefusal.read(response.text()).code();
             case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
             default -> FailureCode.NO_AGENT;
           });

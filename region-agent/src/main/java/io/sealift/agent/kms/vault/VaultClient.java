@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.WebRequest;
+import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.HttpCall;
+import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.config.Loopback;
@@ -130,10 +132,10 @@ final class VaultClient {
   }
 
   /** A standby server answers 307 with the address of the active one. */
-  private WebRequest.Reply send(String operation, JsonNode body, String token)
+  private HttpAnswer send(String operation, JsonNode body, String token)
       throws IOException, InterruptedException {
     String path = "/v1/" + settings.path(operation);
-    WebRequest.Reply response = send(URI.create(settings.url() + path), body, token);
+    HttpAnswer response = send(URI.create(settings.url() + path), body, token);
     if (response.status() != 307) {
       return response;
     }
@@ -151,17 +153,17 @@ final class VaultClient {
     return standby.getScheme().equals("http") && Loopback.isLoopback(activeHost);
   }
 
-  private WebRequest.Reply send(URI address, JsonNode body, String token)
+  private HttpAnswer send(URI address, JsonNode body, String token)
       throws IOException, InterruptedException {
     Map<String, String> headers =
         new HashMap<>(Map.of("X-Vault-Token", token, "X-Vault-Request", "true"));
     settings.namespace().ifPresent(name -> headers.put("X-Vault-Namespace", name));
-    CompletableFuture<WebRequest.Reply> response =
-        new WebRequest(
-                WebRequest.Server.of(address, trust(), Proxies.NONE),
+    CompletableFuture<HttpAnswer> response =
+        new HttpCall(
                 "POST",
                 address,
                 headers,
+                HttpTarget.of(address, trust(), Proxies.NONE),
                 TIMEOUT.multipliedBy(2))
             .fetch(body.toString().getBytes(StandardCharsets.UTF_8), MAX_ANSWER_BYTES);
     try {
@@ -195,9 +197,8 @@ final class VaultClient {
   }
 
   /** A proxy may answer too, so a refusal counts only in Vault's own form. */
-  private Answer answer(String operation, WebRequest.Reply response, String field)
-      throws IOException {
-    JsonNode json = json(response.body());
+  private Answer answer(String operation, HttpAnswer response, String field) throws IOException {
+    JsonNode json = json(response.text());
     String value = json.path("data").path(field).asText("");
     String error = ForeignText.printable(json.path("errors").path(0).asText("").strip());
     int status = response.status();

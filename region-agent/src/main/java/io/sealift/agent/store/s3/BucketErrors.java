@@ -12,7 +12,6 @@ import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -62,8 +61,7 @@ final class BucketErrors {
             : Optional.of(refused(refusal));
       } else if (cause instanceof BucketCredentials.MissingException) {
         return Optional.ofNullable(cause.getMessage());
-      } else if (cause instanceof SSLException
-          && String.valueOf(cause.getMessage()).contains("unrecognized SSL message")) {
+      } else if (CertificateProblem.isPlaintextPort(cause)) {
         return Optional.of("the server does not use TLS at this port; check s3.endpoint");
       } else if (cause instanceof CertificateException) {
         return Optional.of(

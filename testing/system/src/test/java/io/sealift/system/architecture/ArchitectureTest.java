@@ -303,6 +303,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyTheHttpAdapterUsesOkHttp() {
+    holds(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage("io.sealift.net.http")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("okhttp3..", "okio..", "kotlin.."));
+  }
+
+  @Test
   void onlyTheBucketStoreUsesTheAwsSdk() {
     holds(
         noClasses()

@@ -1,0 +1,96 @@
+package io.sealift.net.http;
+
+import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.Dialer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.net.SocketFactory;
+import okhttp3.ConnectionPool;
+import okhttp3.ConnectionSpec;
+import okhttp3.Dns;
+import okhttp3.OkHttpClient;
+
+/**
+ * Makes OkHttp use the connections of a {@link Dialer}, because in OkHttp's own Happy Eyeballs an
+ * address wins before TLS. The dialer does the name lookup, the proxy's tunnel and TLS. So OkHttp
+ * sees only plain HTTP, and all its URLs begin with {@code http://}.
+ */
+final class OkHttpSockets extends SocketFactory {
+  private static final InetAddress NEVER_DIALED = InetAddress.getLoopbackAddress();
+
+  /** Makes OkHttp put the whole URL into the request line, as a forwarding proxy expects. */
+  private static final Proxy FORWARDER =
+      new Proxy(Proxy.Type.HTTP, new InetSocketAddress(NEVER_DIALED, 1));
+
+  private static final OkHttpClient SHARED =
+      new OkHttpClient.Builder()
+          // The idle time is so short that no router forgets a connection meanwhile.
+          .connectionPool(new ConnectionPool(64, 5, TimeUnit.SECONDS))
+          .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
+          .proxy(Proxy.NO_PROXY)
+          .fastFallback(false)
+          .followRedirects(false)
+          .retryOnConnectionFailure(false)
+          .readTimeout(Duration.ZERO)
+          .writeTimeout(Duration.ZERO)
+          .build();
+
+  /** A step that waits for the network. */
+  interface Blocking<T> {
+    T run() throws IOException;
+  }
+
+  /** Looks up nothing. OkHttp shares a connection only between clients with an equal resolver. */
+  private record PoolPartition(Object key) implements Dns {
+    @Override
+    public List<InetAddress> lookup(String host) {
+      return List.of(NEVER_DIALED);
+    }
+  }
+
+  private final Blocking<Dialed> dial;
+
+  private OkHttpSockets(Blocking<Dialed> dial) {
+    this.dial = dial;
+  }
+
+  /** Returns a client that runs {@code dial} if the target has no idle connection. */
+  static OkHttpClient.Builder client(HttpTarget target, Blocking<Dialed> dial) {
+    return SHARED
+        .newBuilder()
+        .dns(new PoolPartition(target.poolKey()))
+        .proxy(target.forwarder().isPresent() ? FORWARDER : Proxy.NO_PROXY)
+        .socketFactory(new OkHttpSockets(dial));
+  }
+
+  @Override
+  public Socket createSocket() throws IOException {
+    return new DialedSocket(dial.run());
+  }
+
+  @Override
+  public Socket createSocket(String host, int port) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(String host, int port, InetAddress own, int ownPort) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port, InetAddress own, int ownPort) {
+    throw new UnsupportedOperationException();
+  }
+}
