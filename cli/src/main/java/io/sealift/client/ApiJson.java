@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * Converts between JSON and the records of the API. Fields that a record does not have are ignored,
  * but not lost: {@link #tree} returns the JSON that a record was decoded from.
  *
- * <p>It uses plain reflection, because Jackson's binding would add about 150 ms to each command.
- * Safe for use by many threads.
+ * <p>It uses plain reflection, because Jackson's binding would add about 0.2 s of CPU time to a
+ * command (decision 0020). Safe for use by many threads.
  */
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
