@@ -65,11 +65,16 @@ class MachineTrustTest {
             + pem);
     connect(running, NAME);
     assertThatThrownBy(() -> connect(running, "wrong.example"))
-        .hasMessageContaining("No subject alternative");
+        .hasMessageContaining("No subject alternative")
+        .matches(CertificateProblem::hasWrongName)
+        .matches(e -> !CertificateProblem.isUntrusted(e));
 
     write(store, other);
     write("etc/ssl/certs/forgotten.pem", pem);
-    assertThatThrownBy(() -> connect(running, NAME)).hasMessageContaining("PKIX");
+    assertThatThrownBy(() -> connect(running, NAME))
+        .hasMessageContaining("PKIX")
+        .matches(CertificateProblem::isUntrusted)
+        .matches(e -> !CertificateProblem.hasWrongName(e));
   }
 
   @Test
@@ -78,7 +83,10 @@ class MachineTrustTest {
     connect(machine(Map.of("SSL_CERT_DIR", "/nowhere:" + root.resolve("own"))), NAME);
     write(DEBIAN, pem);
     SSLContext replaced = machine(Map.of("SSL_CERT_FILE", write("other.pem", other)));
-    assertThatThrownBy(() -> connect(replaced, NAME)).hasMessageContaining("PKIX");
+    assertThatThrownBy(() -> connect(replaced, NAME))
+        .hasMessageContaining("PKIX")
+        .matches(CertificateProblem::isUntrusted)
+        .matches(e -> !CertificateProblem.hasWrongName(e));
   }
 
   @Test
