@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.FollowApi.FollowerState;
 import io.sealift.protocol.api.FollowApi.HostReport;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param account the host's account; the followed name may belong to another account that shares it
  * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
  */
+@JsonTypeName("follower")
 public record Follower(NameId nameId, AccountId account, HostReport report, Instant heardAt)
     implements Entity {
   public static final String KIND = "follower/";

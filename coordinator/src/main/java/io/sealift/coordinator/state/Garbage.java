@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 
@@ -9,6 +10,7 @@ import io.sealift.model.SnapshotId;
  *
  * @param unfinished whether the journal never asked for its manifest. If the store has a manifest nevertheless, the journal was rolled back, and agents keep the files
  */
+@JsonTypeName("garbage")
 public record Garbage(RegionId region, SnapshotId snapshotId, boolean unfinished)
     implements Entity {
   public static final String KIND = "garbage/";

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Optional;
  *
  * @param since when the rebuild began that brought the first image back
  */
+@JsonTypeName("held-name")
 public record HeldName(NameId id, Instant since) implements Entity {
   public static final String KIND = "held-name/";
 

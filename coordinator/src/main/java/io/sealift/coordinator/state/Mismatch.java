@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -10,6 +11,7 @@ import java.util.List;
  * A report that a snapshot's region has sent wrong bytes. It cannot be proven, because either side
  * may lie. So it changes only where this reporter reads, and never the status of the snapshot.
  */
+@JsonTypeName("mismatch")
 public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) implements Entity {
   public static final String KIND = "mismatch/";
 

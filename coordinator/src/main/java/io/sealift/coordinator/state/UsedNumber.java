@@ -1,9 +1,12 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
+
 /**
  * The highest version number of a name that a site has proved to be used after a restore. It is no part of
  * {@link NameRecord#deletedUpTo}, because versions up to this number may still come back.
  */
+@JsonTypeName("used-number")
 public record UsedNumber(NameId id, int number) implements Entity {
   public static final String KIND = "used-number/";
 
