@@ -1,9 +1,9 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPaths;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import io.sealift.security.signature.AccessKey;
@@ -48,26 +48,24 @@ public final class SavedContexts {
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new SavedContexts(file, Optional.empty(), contexts);
     }
-    byte[] json;
     try {
       RootPaths.requireSafeContent(file.get());
-      json = Files.readAllBytes(file.get());
-    } catch (UntrustedPathException e) {
-      throw CommandFailure.refused("HOME: " + e.getMessage(), e);
-    } catch (IOException e) {
-      throw CommandFailure.failed("cannot read " + file.get(), e);
-    }
-    try {
-      Content saved = ApiJson.decode(json, Content.class);
+      Content saved =
+          ClientCodec.file(file.get(), Content.class)
+              .read()
+              .orElse(new Content(Optional.empty(), Map.of()));
       saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
       return new SavedContexts(
           file, saved.current().filter(saved.contexts()::containsKey), contexts);
-    } catch (NewerReleaseException e) {
-      throw CommandFailure.failed(
-          String.valueOf(UpgradeNeededException.toRead(file.get(), e).getMessage()), e);
-    } catch (IOException e) {
+    } catch (UntrustedPathException e) {
+      throw CommandFailure.refused("HOME: " + e.getMessage(), e);
+    } catch (UpgradeNeededException e) {
+      throw CommandFailure.failed(String.valueOf(e.getMessage()), e);
+    } catch (StateFile.DamagedException e) {
       throw CommandFailure.failed(
           "%s is damaged: delete it, and log in again".formatted(file.get()), e);
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot read " + file.get(), e);
     }
   }
 
@@ -199,6 +197,6 @@ public final class SavedContexts {
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    new ClientFile<>(target, Content.class).write(new Content(chosen, contexts));
+    ClientCodec.file(target, Content.class).update(new Content(chosen, contexts));
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.client.download;
 
-import io.sealift.client.ApiJson;
-import io.sealift.runtime.file.AtomicFile;
+import io.sealift.client.ClientCodec;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -23,7 +23,7 @@ final class PartialFile implements AutoCloseable {
   /** Not a channel, because an interrupt would close that. */
   private final RandomAccessFile content;
 
-  private final Path stateFile;
+  private final StateFile<State> stateFile;
   private final String checksum;
   private String validator = "";
   private long total = -1;
@@ -36,10 +36,11 @@ final class PartialFile implements AutoCloseable {
    * @param checksum the expected one, or an empty text; bytes for another checksum are dropped
    */
   PartialFile(Path file, String checksum) throws IOException {
-    this.stateFile = file.resolveSibling(".state.json");
+    this.stateFile = ClientCodec.file(file.resolveSibling(".state.json"), State.class);
     this.checksum = checksum;
     Optional<State> earlier =
-        readState()
+        stateFile
+            .readOrEmpty()
             .filter(
                 state ->
                     state.checksum().equals(checksum)
@@ -51,7 +52,7 @@ final class PartialFile implements AutoCloseable {
       size = earlier.get().bytes();
       saved = size;
     } else {
-      Files.deleteIfExists(stateFile);
+      Files.deleteIfExists(stateFile.path());
     }
     content = new RandomAccessFile(file.toFile(), "rw");
     // Truncates only if needed, because a new modification time would make the import take it for
@@ -63,14 +64,6 @@ final class PartialFile implements AutoCloseable {
   }
 
   private record State(String checksum, String validator, long total, long bytes) {}
-
-  private Optional<State> readState() {
-    try {
-      return Optional.of(ApiJson.decode(Files.readAllBytes(stateFile), State.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
 
   long size() {
     return size;
@@ -117,7 +110,7 @@ final class PartialFile implements AutoCloseable {
 
   private void save() throws IOException {
     content.getFD().sync();
-    AtomicFile.writePrivate(stateFile, ApiJson.encode(new State(checksum, validator, total, size)));
+    stateFile.write(new State(checksum, validator, total, size));
     saved = size;
   }
 

@@ -1,12 +1,12 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.ShellWord;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ public final class FollowTimers {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
       if (file.toString().endsWith(".json")) {
-        all.add(new ClientFile<>(file, Saved.class).read());
+        ClientCodec.file(file, Saved.class).read().ifPresent(all::add);
       }
     }
     return all;
@@ -111,12 +111,12 @@ public final class FollowTimers {
     script.append(
         command.stream().map(ShellWord::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
+    StateFile<Saved> description =
+        ClientCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
     // Refuses to replace the timer of a newer release.
-    var unusedEntry = new ClientFile<>(SAVED.resolve(entry.id() + ".json"), Saved.class).find();
+    var unused = description.readUnlessDamaged();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
-    AtomicFile.writePrivate(
-        SAVED.resolve(entry.id() + ".json"),
-        ApiJson.pretty(new Saved(entry, programs.directory().toString())));
+    description.write(new Saved(entry, programs.directory().toString()));
     for (String kind : List.of(".service", ".timer")) {
       AtomicFile.writePublic(
           UNITS.resolve(UNIT + kind), Resources.text(FollowTimers.class, UNIT + kind));

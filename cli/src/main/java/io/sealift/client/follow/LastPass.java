@@ -1,7 +1,6 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.report.Notes;
 import io.sealift.client.site.Sites;
 import io.sealift.model.release.ProgramRelease;
@@ -9,7 +8,6 @@ import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.FollowApi.HostReport;
 import io.sealift.runtime.schedule.Backoff;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,12 +38,7 @@ public record LastPass(
 
   /** Empty before the first pass. A damaged file counts as none. */
   public static Optional<LastPass> in(Path directory) {
-    try {
-      return Optional.of(
-          ApiJson.decode(Files.readAllBytes(directory.resolve(FILE)), LastPass.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return ClientCodec.file(directory.resolve(FILE), LastPass.class).readOrEmpty();
   }
 
   /**
@@ -114,8 +107,8 @@ public record LastPass(
       notes.warn("the head office gets this result later: " + e.getMessage());
     }
     try {
-      new ClientFile<>(directory.resolve(FILE), LastPass.class)
-          .write(new LastPass(report, at, wanted, failures, byTimer, reported));
+      ClientCodec.file(directory.resolve(FILE), LastPass.class)
+          .update(new LastPass(report, at, wanted, failures, byTimer, reported));
     } catch (IOException e) {
       notes.warn("cannot save this result: " + e.getMessage());
     }

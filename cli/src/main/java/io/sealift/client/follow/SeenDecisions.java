@@ -1,16 +1,14 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
-import io.sealift.client.UpgradeNeededException;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.follow.Platform.Template;
 import io.sealift.client.report.Notes;
 import io.sealift.protocol.view.DecisionStamp;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -23,7 +21,7 @@ import java.util.stream.Stream;
  * thread uses an instance.
  */
 public final class SeenDecisions {
-  private final Path file;
+  private final StateFile<Saved> file;
   private final FollowEntry entry;
   private final boolean acceptsOlder;
   private final Notes notes;
@@ -50,29 +48,20 @@ public final class SeenDecisions {
    * @param acceptsOlder whether the user vouches for the site's present offer
    */
   public SeenDecisions(Path file, FollowEntry entry, boolean acceptsOlder, Notes notes) {
-    this.file = file;
+    this.file = ClientCodec.file(file, Saved.class);
     this.entry = entry;
     this.acceptsOlder = acceptsOlder;
     this.notes = notes;
-    this.saved = read(file).filter(it -> it.image().equals(entry.image()));
-  }
-
-  private static Optional<Saved> read(Path file) {
-    try {
-      return Optional.of(ApiJson.decode(Files.readAllBytes(file), Saved.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
   }
 
   /**
    * Returns whether the offered version must get the name; false if the region is only behind the
    * host. It saves the decision first, so that a site cannot undo it by breaking off the download.
    */
-  boolean admit(SiteImage latest, NameHistory history, List<Template> present)
-      throws OlderOfferException, UpgradeNeededException {
+  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws IOException {
     // If a newer release's file counted as none, a site could replay an old decision.
-    var unused = new ClientFile<>(file, Saved.class).find();
+    var unused = file.readUnlessDamaged();
     DecisionStamp stamp = history.stamp();
     String offer =
         "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
@@ -174,8 +163,8 @@ public final class SeenDecisions {
     }
     saved = Optional.of(next);
     try {
-      Directories.createPrivate(file.resolveSibling(""));
-      new ClientFile<>(file, Saved.class).write(next);
+      Directories.createPrivate(file.path().resolveSibling(""));
+      file.update(next);
     } catch (IOException e) {
       notes.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
     }

@@ -1,11 +1,9 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
-import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.RegionApi;
@@ -13,7 +11,6 @@ import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
 import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,11 +73,7 @@ public final class SavedSites {
   }
 
   private static Optional<Known> read(Path file) {
-    try {
-      return Optional.of(ApiJson.decode(OpenedFile.readAllBytes(file), Known.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return ClientCodec.file(file, Known.class).readOrEmpty();
   }
 
   /** Deletes the file of a context with these variables. */
@@ -117,9 +110,9 @@ public final class SavedSites {
   }
 
   /** Fails if this host knows nothing only because its file needs a newer release. */
-  void requireUsable() throws UpgradeNeededException {
+  void requireUsable() throws IOException {
     if (file.isPresent()) {
-      var unused = new ClientFile<>(file.get(), Known.class).find();
+      var unused = ClientCodec.file(file.get(), Known.class).readUnlessDamaged();
     }
   }
 
@@ -148,7 +141,7 @@ public final class SavedSites {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        new ClientFile<>(file.get(), Known.class).write(merged);
+        ClientCodec.file(file.get(), Known.class).update(merged);
         isWritten = true;
       }
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.sealift.operations.backup;
 
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,8 +16,8 @@ public record PinnedRecoveryKey(Path directory) {
     return new PinnedRecoveryKey(keyRingDirectory.resolve("backups"));
   }
 
-  private Path file() {
-    return directory.resolve("recovery-key.pub");
+  private StateFile<PublicRecoveryKey> file() {
+    return StateFile.shared(directory.resolve("recovery-key.pub"), PublicRecoveryKey.class);
   }
 
   /**
@@ -25,12 +26,12 @@ public record PinnedRecoveryKey(Path directory) {
    * @throws IOException also if the file is damaged, because that must not admit another key
    */
   public Optional<PublicRecoveryKey> read() throws IOException {
-    return JsonFile.read(file(), PublicRecoveryKey.class);
+    return file().read();
   }
 
   /** For a command on this machine. */
   public void pin(PublicRecoveryKey key) throws IOException {
-    JsonFile.write(file(), key);
+    file().write(key);
   }
 
   /** Whether the pinned key leads to the cluster's current one, or none is pinned yet. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.security.signature.Hashes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -82,14 +83,15 @@ class NewerFilesTest {
     Path file =
         Files.writeString(
             home.resolve("a"), "{\"inner\":{\"size\":1,\"x\":2},\"note\":\"n\",\"y\":3}");
+    StateFile<Saved> state = StateFile.shared(file, Saved.class);
     Saved changed = new Saved(new Inner(1), Optional.empty());
 
-    JsonFile.update(file, changed);
+    state.update(changed);
 
     assertThat(file).hasContent("{\"inner\":{\"size\":1,\"x\":2},\"y\":3}");
-    assertThat(JsonFile.read(file, Saved.class)).contains(changed);
+    assertThat(state.read()).contains(changed);
     Files.writeString(file, "{\"needsRelease\":\"99.0.0\"}");
-    assertThatThrownBy(() -> JsonFile.update(file, changed)).hasMessageContaining("99.0.0");
-    assertThatThrownBy(() -> JsonFile.read(file, Saved.class)).hasMessageContaining("99.0.0");
+    assertThatThrownBy(() -> state.update(changed)).hasMessageContaining("99.0.0");
+    assertThatThrownBy(state::read).hasMessageContaining("99.0.0");
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.model.KeyRingId;
 import io.sealift.net.kafka.SiteBudget;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.Stored;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
@@ -16,8 +15,8 @@ import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -40,7 +39,7 @@ final class BackupExchange {
   private record SavedReport(String principal, BackupsChecked report) {}
 
   private final Region region;
-  private final Path reportFile;
+  private final StateFile<SavedReport> reportFile;
   private final BackupDirectory directory;
 
   private final SiteBudget budget = SiteBudget.ofBackups();
@@ -57,22 +56,18 @@ final class BackupExchange {
 
   BackupExchange(Region region, CoordinatorFiles files) {
     this.region = region;
-    this.reportFile = files.backupsOf(region.region()).resolve("report.json");
+    this.reportFile =
+        StateFile.shared(
+            files.backupsOf(region.region()).resolve("report.json"), SavedReport.class);
     this.directory = new BackupDirectory(files.backupsOf(region.region()));
 
-    this.savedReport = read(reportFile, region);
+    // A damaged file does no harm, because the site repeats its report.
+    this.savedReport =
+        reportFile
+            .readOrEmpty()
+            .filter(saved -> saved.principal().equals(region.principal()))
+            .map(SavedReport::report);
     this.report = savedReport;
-  }
-
-  private static Optional<BackupsChecked> read(Path file, Region region) {
-    try {
-      return JsonFile.read(file, SavedReport.class)
-          .filter(saved -> saved.principal().equals(region.principal()))
-          .map(SavedReport::report);
-    } catch (IOException e) {
-      // The site repeats its report.
-      return Optional.empty();
-    }
   }
 
   /** Keeps only the last message of each kind, so a flood needs no memory. */
@@ -105,7 +100,7 @@ final class BackupExchange {
         stored = signed(signers);
       }
       if (last.isPresent() && !last.equals(savedReport) && !stored.isEmpty()) {
-        JsonFile.write(reportFile, new SavedReport(region.principal(), last.get()));
+        reportFile.write(new SavedReport(region.principal(), last.get()));
         savedReport = last;
       }
     } catch (IOException e) {

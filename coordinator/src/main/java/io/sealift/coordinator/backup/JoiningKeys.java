@@ -1,8 +1,8 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.security.authority.JoinToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +22,7 @@ public record JoiningKeys(Path directory) {
 
   public void put(JoinToken token, String keyRing) {
     try {
-      JsonFile.write(directory.resolve(token.id()), keyRing);
+      fileOf(token).write(keyRing);
     } catch (IOException e) {
       throw RefusedException.conflict("keyRing", Directories.reason(e));
     }
@@ -31,7 +31,7 @@ public record JoiningKeys(Path directory) {
   /** Empty if the token has no key ring, or no longer has it. */
   public Optional<String> find(JoinToken token) {
     try {
-      return JsonFile.read(directory.resolve(token.id()), String.class);
+      return fileOf(token).read();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -43,5 +43,9 @@ public record JoiningKeys(Path directory) {
         Files.deleteIfExists(file);
       }
     }
+  }
+
+  private StateFile<String> fileOf(JoinToken token) {
+    return StateFile.shared(directory.resolve(token.id()), String.class);
   }
 }

@@ -10,12 +10,12 @@ import io.sealift.model.ClusterId;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.Stored;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +141,7 @@ final class OwnBackups {
   /** A request counts as a change, so its backup is safe only when another machine has this one. */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {
-      JsonFile.write(requestFile, UUID.randomUUID());
+      StateFile.shared(requestFile, UUID.class).write(UUID.randomUUID());
     }
     return Files.exists(requestFile) ? Files.readAllBytes(requestFile) : new byte[0];
   }

@@ -2,9 +2,9 @@ package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.operations.backup.BackupSigner;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.runtime.file.StateFile;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
 import java.time.Instant;
@@ -25,11 +25,11 @@ public record RecoveryFile(RecoveryKeys keys, BackupSigner signer, Optional<Inst
 
   /** Empty until the cluster has a recovery key. */
   public static Optional<RecoveryFile> read(CoordinatorFiles files) throws IOException {
-    return JsonFile.read(files.recovery(), RecoveryFile.class);
+    return StateFile.shared(files.recovery(), RecoveryFile.class).read();
   }
 
   /** A running coordinator notices the change within seconds. */
   public void write(CoordinatorFiles files) throws IOException {
-    JsonFile.update(files.recovery(), this);
+    StateFile.shared(files.recovery(), RecoveryFile.class).update(this);
   }
 }

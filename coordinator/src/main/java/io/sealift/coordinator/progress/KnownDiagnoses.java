@@ -2,7 +2,6 @@ package io.sealift.coordinator.progress;
 
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
 import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
 import io.sealift.protocol.api.DiagnosisApi.CheckJson;
@@ -14,6 +13,7 @@ import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,13 +123,11 @@ public final class KnownDiagnoses {
   /** Must be called after the journal is read, and before the first message. */
   public AutoCloseable keepIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {
-      try {
-        JsonFile.read(file, OfRegion.class)
-            .filter(saved -> !agents.isRemoved(saved.region()))
-            .ifPresent(saved -> known.put(saved.region(), saved.agents()));
-      } catch (IOException e) {
-        // The site's next report replaces the file.
-      }
+      // The site's next report replaces a damaged file.
+      StateFile.shared(file, OfRegion.class)
+          .readOrEmpty()
+          .filter(saved -> !agents.isRemoved(saved.region()))
+          .ifPresent(saved -> known.put(saved.region(), saved.agents()));
     }
     Schedule saving = new Schedule("diagnoses");
     saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
@@ -149,7 +147,7 @@ public final class KnownDiagnoses {
         if (results == null) {
           Files.deleteIfExists(file);
         } else {
-          JsonFile.write(file, new OfRegion(region, results));
+          StateFile.shared(file, OfRegion.class).write(new OfRegion(region, results));
         }
       } catch (IOException e) {
         unsaved.add(region);

@@ -1,14 +1,13 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.AwayPeriod.Cause;
 import io.sealift.protocol.message.Quotation;
 import io.sealift.runtime.file.BootId;
+import io.sealift.runtime.file.StateFile;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -42,11 +41,7 @@ public record AgentNotes(
 
   /** Empty if the file is missing or damaged. */
   public static Optional<AgentNotes> read(Path file) {
-    try {
-      return JsonFile.read(file, AgentNotes.class);
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return StateFile.of(file, AgentNotes.class).readOrEmpty();
   }
 
   static AgentNotes first(Instant now) {

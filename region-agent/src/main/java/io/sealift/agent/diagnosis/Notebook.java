@@ -4,9 +4,8 @@ import io.sealift.operations.doctor.RecentLog;
 import io.sealift.operations.doctor.Redaction;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Quotation;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +89,7 @@ public final class Notebook {
     notes = current().withAliveAt(now());
     saved = Optional.of(notes);
     try {
-      AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
+      StateFile.of(file.get(), AgentNotes.class).write(notes);
     } catch (IOException e) {
       // The check of this disk names the cause, and the log in memory still reaches the head
       // office.

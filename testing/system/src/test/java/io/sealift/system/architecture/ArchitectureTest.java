@@ -470,7 +470,7 @@ class ArchitectureTest {
             .doNotHaveSimpleName("BillOfMaterials")
             .and()
             // The last two write the options of qemu-img, and read nothing.
-            .haveNameNotMatching(".*\\.(ApiJson|ClientFile|Originals|QemuImg|VmDiskWriter)")
+            .haveNameNotMatching(".*\\.(ApiJson|ClientCodec|Originals|QemuImg|VmDiskWriter)")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(JsonNode.class));

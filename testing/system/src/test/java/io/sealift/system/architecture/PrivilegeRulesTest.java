@@ -19,9 +19,9 @@ class PrivilegeRulesTest {
       from OpenedFile: Checksum DiskFile DiskSource ImageInspector JoinedParts ServedInput VmLock
       from PathConverter: ExportOutput NewDisks OutputDevice PartialDisk ReplacedFile SocketFile
       from PathConverter: DemoCommand DemoImage DemoStory TrialAccess VmDiskFile
-      after RootPaths: ClusterFinder ClusterSignal JoinedLogin KafkaOptions SavedContexts SavedSites
+      after RootPaths: ClusterFinder ClusterSignal JoinedLogin KafkaOptions SavedSites
       after RootPaths: Download DownloadDirectory NativeCodeCheck PartialFile
-      in the checked cache: FollowCache Hook ImageFollow Incus LastPass Registry SeenDecisions TarFile
+      in the checked cache: FollowCache Hook ImageFollow Incus Registry TarFile
       in a checked site, or as its user: BrokerStorage FreePort JournalPart KnownAddresses
       in a checked site, or as its user: MachineLayout Role SavedFiles SettingsFile
       new temporary files: PrivateNbdServer QemuImg StoreChange StoredBackups Workspace

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The files of the command line after a downgrade. */
-final class ClientFileTest {
+final class ClientCodecTest {
   private record Content(
       Optional<DiskBus> bus, Optional<ImageDigest> image, Optional<DiskDigest> disk) {}
 
@@ -29,22 +29,22 @@ final class ClientFileTest {
   void aNewerFileIsNeitherMissingNorReplaced(String field, String value, @TempDir Path directory)
       throws IOException {
     String json = ApiJson.line(Map.of(field, value));
-    var file = new ClientFile<>(Files.writeString(directory.resolve("f"), json), Content.class);
+    var file = ClientCodec.file(Files.writeString(directory.resolve("f"), json), Content.class);
 
-    assertThatThrownBy(file::find).hasMessageStartingWith(file.path() + " needs ");
-    assertThatThrownBy(() -> file.write(EMPTY)).isInstanceOf(UpgradeNeededException.class);
+    assertThatThrownBy(file::readUnlessDamaged).hasMessageStartingWith(file.path() + " needs ");
+    assertThatThrownBy(() -> file.update(EMPTY)).isInstanceOf(UpgradeNeededException.class);
     assertThat(file.path()).hasContent(json);
   }
 
   @Test
   void aWriteKeepsOnlyUnknownFields(@TempDir Path directory) throws IOException {
     String json = ApiJson.line(Map.of("bus", "SATA", "later", 1));
-    var file = new ClientFile<>(Files.writeString(directory.resolve("f"), json), Content.class);
-    assertThat(file.read().bus()).contains(DiskBus.SATA);
+    var file = ClientCodec.file(Files.writeString(directory.resolve("f"), json), Content.class);
+    assertThat(file.read().orElseThrow().bus()).contains(DiskBus.SATA);
 
-    file.write(EMPTY);
+    file.update(EMPTY);
 
-    assertThat(ApiJson.texts(file.read())).isEqualTo(Map.of("later", "1"));
+    assertThat(ApiJson.texts(file.read().orElseThrow())).isEqualTo(Map.of("later", "1"));
   }
 
   @Test

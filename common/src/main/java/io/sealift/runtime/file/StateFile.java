@@ -1,0 +1,194 @@
+package io.sealift.runtime.file;
+
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UnknownFields;
+import io.sealift.runtime.privilege.OpenedFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A small JSON file with one value, which only its owner may read. A write is atomic and durable.
+ * The file may come from a newer release, for example after a downgrade. Thread-safe, but only a
+ * {@link #shared} file may have several writers at once.
+ *
+ * <p>The caller decides what a damaged file means, by its choice of {@link #read}, {@link
+ * #readUnlessDamaged} or {@link #readOrEmpty}.
+ *
+ * @param <T> the type of the value
+ */
+public final class StateFile<T> {
+  private final Path path;
+  private final Codec<T> codec;
+  private final boolean isShared;
+
+  /** Converts between the value and its JSON. */
+  public interface Codec<T> {
+    /**
+     * Reads the value, and ignores unknown fields.
+     *
+     * @throws NewerReleaseException if only a newer release can use the JSON
+     * @throws IOException if the JSON is damaged
+     */
+    T decode(byte[] json) throws IOException;
+
+    byte[] encode(T value);
+
+    /** Encodes the value with the unknown fields of the older JSON. Fails like {@link #decode}. */
+    byte[] merge(byte[] older, T value) throws IOException;
+
+    /** Returns the error for a file that needs a newer release. It must keep the cause. */
+    IOException needsNewerRelease(Path file, NewerReleaseException cause);
+  }
+
+  /** The file's content is invalid. The message quotes none of it, because it may be secret. */
+  public static final class DamagedException extends IOException {
+    private DamagedException(Path file) {
+      super(file + " is damaged");
+    }
+  }
+
+  private StateFile(Path path, Codec<T> codec, boolean isShared) {
+    this.path = path;
+    this.codec = codec;
+    this.isShared = isShared;
+  }
+
+  /** Returns a file that has one writer at a time. Its directory must exist before a write. */
+  public static <T> StateFile<T> of(Path path, Class<T> type) {
+    return of(path, new PeerCodec<>(type));
+  }
+
+  /** Like {@link #of(Path, Class)}, with another codec than {@link PeerJson}. */
+  public static <T> StateFile<T> of(Path path, Codec<T> codec) {
+    return new StateFile<>(path, codec, false);
+  }
+
+  /**
+   * Returns a file that several processes may write at once. The first writer creates its
+   * directory, and the last writer's value stays.
+   */
+  public static <T> StateFile<T> shared(Path path, Class<T> type) {
+    return new StateFile<>(path, new PeerCodec<>(type), true);
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /**
+   * Returns the value, or empty if the file does not exist.
+   *
+   * @throws DamagedException if the content is invalid
+   * @throws IOException if the file is unreadable, or {@linkplain Codec#needsNewerRelease needs a
+   *     newer release}
+   */
+  public Optional<T> read() throws IOException {
+    byte[] json;
+    try {
+      json = OpenedFile.readAllBytes(path);
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(codec.decode(json));
+    } catch (NewerReleaseException e) {
+      throw codec.needsNewerRelease(path, e);
+    } catch (IOException e) {
+      throw new DamagedException(path);
+    }
+  }
+
+  /**
+   * Returns the value, or empty if the file is missing, unreadable or damaged.
+   *
+   * @throws IOException only if the file needs a newer release
+   */
+  public Optional<T> readUnlessDamaged() throws IOException {
+    try {
+      return read();
+    } catch (IOException e) {
+      if (e.getCause() instanceof NewerReleaseException) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the value, or empty after any failure. Use it for a value that may be lost. */
+  public Optional<T> readOrEmpty() {
+    try {
+      return read();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces the file, even if a newer release wrote it. Fails like {@link AtomicFile}. */
+  public void write(T value) throws IOException {
+    replace(codec.encode(value));
+  }
+
+  /**
+   * Like {@link #write}, but keeps the fields that a newer release has added. An unreadable or
+   * damaged file is replaced.
+   *
+   * @throws IOException also if the file needs a newer release; it is then unchanged
+   */
+  public void update(T value) throws IOException {
+    byte[] json;
+    try {
+      json = codec.merge(OpenedFile.readAllBytes(path), value);
+    } catch (NewerReleaseException e) {
+      throw codec.needsNewerRelease(path, e);
+    } catch (IOException e) {
+      json = codec.encode(value);
+    }
+    replace(json);
+  }
+
+  private void replace(byte[] json) throws IOException {
+    if (!isShared) {
+      AtomicFile.writePrivate(path, json);
+      return;
+    }
+    Directories.createMissingPrivate(Directories.of(path));
+    // AtomicFile would give all writers the same temporary file.
+    Path temporary = path.resolveSibling("." + UUID.randomUUID());
+    try {
+      AtomicFile.writePrivate(temporary, json);
+      Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+      Directories.sync(Directories.of(path));
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private record PeerCodec<T>(Class<T> type) implements Codec<T> {
+    @Override
+    public T decode(byte[] json) throws IOException {
+      return PeerJson.read(json, type);
+    }
+
+    @Override
+    public byte[] encode(T value) {
+      return StrictJson.bytes(value);
+    }
+
+    @Override
+    public byte[] merge(byte[] older, T value) throws IOException {
+      return value instanceof Record fields ? UnknownFields.keep(older, fields) : encode(value);
+    }
+
+    @Override
+    public IOException needsNewerRelease(Path file, NewerReleaseException cause) {
+      return new DataFormat.OtherFormatException(file.toString(), cause);
+    }
+  }
+}
