@@ -3,6 +3,7 @@ package io.sealift.coordinator;
 import io.sealift.coordinator.api.ApiServer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.tls.ApiCertificates;
 import io.sealift.security.tls.CertificateFiles;
@@ -14,7 +15,6 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -62,7 +62,7 @@ record ApiPorts(int api, int metrics) {
                 : configured.current();
     CertificateGauges.register(
         services.telemetry().registry(), "api", clock, () -> shown.get().expiresAt());
-    services.certificates().watch(() -> Map.of("the API", shown.get().certificate()));
+    services.certificates().watch(Holder.API, () -> shown.get().certificate());
     services.certificates().watchApiFiles(configured::problem);
     return new ApiCertificates(shown, own::current);
   }

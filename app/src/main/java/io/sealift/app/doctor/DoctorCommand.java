@@ -211,7 +211,7 @@ public final class DoctorCommand extends Subcommand {
                             "fix this cause; the timer tries again, and 'image follow' does so at"
                                 + " once")));
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
-        startLogin(FollowTimers.variables(saved.entry()), Optional.of(saved.entry().region()));
+        startLogin(FollowTimers.variables(saved), Optional.of(saved.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
       list.add(

@@ -67,11 +67,13 @@ public record GivenSettings(Map<String, String> values) {
       file.requireAllowed();
       file.directories().forEach(path -> used.add("directory " + path));
       for (String name : file.ports()) {
-        used.add("port " + file.get(name));
+        if (!file.get(name).equals("0")) {
+          used.add("port " + file.get(name));
+        }
       }
     }
     for (String each : used) {
-      if (!each.equals("port 0") && Collections.frequency(used, each) > 1) {
+      if (Collections.frequency(used, each) > 1) {
         throw CommandFailure.usage("two settings have the %s; give each its own".formatted(each));
       }
     }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 
 /**
  * The entries that systemd repeats on this host. Each has a description, and a script that makes
- * one pass. Only root can read them, because a script can hold an access key.
+ * one pass. Only root can read them, because both can contain an access key.
  */
 public final class FollowTimers {
   private static final Path SAVED = Path.of("/etc/sealift-follow");
@@ -46,8 +47,16 @@ public final class FollowTimers {
    * An entry with a timer.
    *
    * @param directory has its disks and its last result
+   * @param variables the environment of its script; absent if 0.1.0 installed the timer
    */
-  public record Saved(FollowEntry entry, String directory) {}
+  public record Saved(
+      FollowEntry entry, String directory, Optional<Map<String, String>> variables) {
+    /** Leaves out the variables, because they can contain an access key. */
+    @Override
+    public String toString() {
+      return unit(entry);
+    }
+  }
 
   private FollowTimers() {}
 
@@ -67,12 +76,21 @@ public final class FollowTimers {
     return all;
   }
 
-  /** Reads the variables of an entry's timer, with its login. */
-  public static Map<String, String> variables(FollowEntry entry) throws IOException {
+  /**
+   * Returns the variables of a timer, with its login.
+   *
+   * @throws IOException if 0.1.0 installed the timer, and its script is unreadable
+   */
+  public static Map<String, String> variables(Saved timer) throws IOException {
+    return timer.variables().isPresent()
+        ? timer.variables().get()
+        : legacyVariables(Files.readString(SAVED.resolve(timer.entry().id() + ".sh")));
+  }
+
+  /** Parses a script of 0.1.0, which saved the variables nowhere else. */
+  static Map<String, String> legacyVariables(String script) {
     Map<String, String> variables =
-        ClusterFinder.read(
-            Files.readString(SAVED.resolve(entry.id() + ".sh"))
-                .replaceAll("(?m)^export |^exec .*", ""));
+        ClusterFinder.read(script.replaceAll("(?m)^export |^exec .*", ""));
     variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
     return variables;
   }
@@ -116,7 +134,7 @@ public final class FollowTimers {
     // Refuses to replace the timer of a newer release.
     var unused = description.readUnlessDamaged();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
-    description.write(new Saved(entry, programs.directory().toString()));
+    description.write(new Saved(entry, programs.directory().toString(), Optional.of(variables)));
     for (String kind : List.of(".service", ".timer")) {
       AtomicFile.writePublic(
           UNITS.resolve(UNIT + kind), Resources.text(FollowTimers.class, UNIT + kind));

@@ -131,7 +131,7 @@ record BackupFacts(
   }
 
   private MachineBackupJson byHolders(Row row) {
-    if (copy.isPresent() && copied().isEmpty()) {
+    if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
     // Also while a branch has an earlier one with the same rights, because that one is not renewed.
@@ -148,7 +148,16 @@ record BackupFacts(
     if (branches().findAny().isEmpty()) {
       return row.in(BackupState.LOCAL, "the cluster has only one machine");
     }
-    return row.in(BackupState.UNSENT, ClusterBackups.NOT_RECEIVED);
+    return row.in(BackupState.UNSENT, "no branch has received it yet");
+  }
+
+  /** Whether neither the backup directory nor its size keeps the newest backup from being safe. */
+  boolean isReadyForBranches() {
+    return !awaitsDirectory() && excess.isEmpty();
+  }
+
+  private boolean awaitsDirectory() {
+    return copy.isPresent() && copied().isEmpty();
   }
 
   /** The result for the newest backup. */

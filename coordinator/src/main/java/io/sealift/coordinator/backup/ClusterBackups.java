@@ -48,8 +48,6 @@ import java.util.stream.Stream;
  * Thread-safe; has a thread.
  */
 public final class ClusterBackups implements AutoCloseable {
-  /** Why the backup of the head office is unsent while no branch takes it. */
-  public static final String NOT_RECEIVED = "no branch has received it yet";
 
   private static final Duration STEP = Duration.ofMillis(500);
 
@@ -330,6 +328,11 @@ public final class ClusterBackups implements AutoCloseable {
   /** Whether the region's agent has last reported from this machine. */
   public boolean isLocal(RegionId region) {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
+  }
+
+  /** Whether an unsent backup of the head office only waits for a branch to receive it. */
+  public boolean isReadyForBranches() {
+    return facts.isReadyForBranches();
   }
 
   /** The files of the last round. */

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
@@ -37,7 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -65,7 +66,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private final ClusterView view;
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
-  private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
+  private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
   private final Schedule timer = new Schedule("certificates");
   private final SiteBudget renewals = SiteBudget.ofChanges();
   private final SiteBudget faults = SiteBudget.ofFaults();
@@ -132,10 +133,9 @@ public final class ClusterCertificates implements AutoCloseable {
         .ifPresent(
             own -> {
               CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt);
-              watch(() -> Map.of("the coordinator for Kafka", own.current()));
+              watch(Holder.KAFKA_CLIENT, own::current);
             });
     brokers = Optional.of(BrokerCertificates.start(settings, meters, clock));
-    watch(brokers.get()::shown);
   }
 
   public void watchApiFiles(Supplier<Optional<String>> problem) {
@@ -147,9 +147,9 @@ public final class ClusterCertificates implements AutoCloseable {
     return apiFiles.get();
   }
 
-  /** Adds certificates to watch, by the words for their holders. */
-  public void watch(Supplier<Map<String, X509Certificate>> certificates) {
-    others.add(certificates);
+  /** Watches a certificate of this coordinator. */
+  public void watch(Holder holder, Supplier<X509Certificate> certificate) {
+    ownCertificates.put(holder, certificate);
   }
 
   /**
@@ -240,21 +240,30 @@ public final class ClusterCertificates implements AutoCloseable {
    * earliest one.
    */
   public List<CertificateJson> list() {
-    List<CertificateJson> all = new ArrayList<>();
-    others.forEach(
-        source ->
-            source
-                .get()
-                .forEach(
-                    (holder, certificate) -> all.add(json(holder, Optional.empty(), certificate))));
+    return watched().stream().map(WatchedCertificate::json).toList();
+  }
+
+  /** Like {@link #list}, with the kind of each holder. */
+  public List<WatchedCertificate> watched() {
+    List<WatchedCertificate> all = new ArrayList<>();
+    ownCertificates.forEach(
+        (holder, own) -> all.add(describe(holder, holder.words(), Optional.empty(), own.get())));
+    brokers
+        .map(BrokerCertificates::shown)
+        .orElse(Map.of())
+        .forEach((name, shown) -> all.add(describe(Holder.BROKER, name, Optional.empty(), shown)));
     for (AgentCertificates.Held held : agents.earliest()) {
       RegionId region = held.agent().region();
       if (view.read(state -> state.regions().contains(region))) {
-        all.add(json(holder(held.agent()), Optional.of(region), held.certificate()));
+        all.add(
+            describe(Holder.AGENT, holder(held.agent()), Optional.of(region), held.certificate()));
       }
     }
     all.sort(
-        Comparator.comparing(CertificateJson::expiresAt).thenComparing(CertificateJson::holder));
+        Comparator.comparing(
+            WatchedCertificate::json,
+            Comparator.comparing(CertificateJson::expiresAt)
+                .thenComparing(CertificateJson::holder)));
     return all;
   }
 
@@ -262,8 +271,8 @@ public final class ClusterCertificates implements AutoCloseable {
     return "agent %s of region %s".formatted(agent.agentId(), agent.region());
   }
 
-  private CertificateJson json(
-      String holder, Optional<RegionId> region, X509Certificate certificate) {
+  private WatchedCertificate describe(
+      Holder holder, String name, Optional<RegionId> region, X509Certificate certificate) {
     Instant now = clock.instant();
     Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
     Duration warning =
@@ -279,13 +288,15 @@ public final class ClusterCertificates implements AutoCloseable {
             .filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0)
             .orElse(Expiry.WARNING);
     Instant end = Expiry.of(certificate);
-    return new CertificateJson(
+    return new WatchedCertificate(
         holder,
-        region,
-        end,
-        end.minus(warning),
-        renewer.isPresent(),
-        end.isBefore(now.plus(warning)));
+        new CertificateJson(
+            name,
+            region,
+            end,
+            end.minus(warning),
+            renewer.isPresent(),
+            end.isBefore(now.plus(warning))));
   }
 
   private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {

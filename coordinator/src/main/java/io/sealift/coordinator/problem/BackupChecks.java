@@ -1,6 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
@@ -17,7 +16,7 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Adds the problems. Each of the branches could keep the backup of the head office. */
+  /** Adds the problems. An unsent backup of the head office waits for one of the branches. */
   static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
@@ -87,12 +86,11 @@ final class BackupChecks {
       MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {
       Finding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
-      if (headOffice.reason().equals(Optional.of(ClusterBackups.NOT_RECEIVED))) {
-        branches.forEach(
-            branch ->
-                unsent.causedBy(
-                    Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
-      }
+
+      branches.forEach(
+          branch ->
+              unsent.causedBy(
+                  Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
     if (headOffice.state().is(BackupState.LOCAL)) {

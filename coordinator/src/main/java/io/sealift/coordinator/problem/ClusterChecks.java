@@ -1,6 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.certificate.WatchedCertificate;
+import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
@@ -153,12 +155,13 @@ final class ClusterChecks {
                             "the API",
                             "The API cannot use its certificate")
                         .detail(message)));
-    all.list().stream()
-        .filter(CertificateJson::needsUser)
+    all.watched().stream()
+        .filter(one -> one.json().needsUser())
         .forEach(one -> found.add(expiring(one, now)));
   }
 
-  private static Finding expiring(CertificateJson certificate, Instant now) {
+  private static Finding expiring(WatchedCertificate watched, Instant now) {
+    CertificateJson certificate = watched.json();
     String message =
         "The certificate of %s %s. %s"
             .formatted(
@@ -169,11 +172,7 @@ final class ClusterChecks {
                         + " 'certificate'."
                     : "Replace its files; Sealift's processes need no restart.");
     boolean hasExpired = !certificate.expiresAt().isAfter(now);
-    String holder =
-        certificate
-            .region()
-            .map(RegionId::value)
-            .orElse(certificate.holder().replaceFirst(" at .*", ""));
+    String holder = certificate.region().map(RegionId::value).orElse(watched.holder().words());
     String headline =
         "A certificate of %s is %s".formatted(holder, hasExpired ? "expired" : "expiring");
     Finding finding =
@@ -181,9 +180,9 @@ final class ClusterChecks {
             .detail(message);
     if (hasExpired) {
       finding.exactlySince(certificate.expiresAt());
-      if (certificate.region().isPresent() || holder.equals("Kafka")) {
+      if (certificate.region().isPresent() || watched.holder() == Holder.BROKER) {
         finding.cuttingOff();
-      } else if (holder.equals("the API")) {
+      } else if (watched.holder() == Holder.API) {
         finding.causedBy(Causes.any(ProblemCode.CERTIFICATE_UNUSABLE));
       }
     } else {

@@ -107,7 +107,9 @@ public final class ProblemList implements AutoCloseable {
           ClusterChecks.webhooks(state, found);
         });
     List<RegionId> branches =
-        view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList();
+        own.backups().isReadyForBranches()
+            ? view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList()
+            : List.of();
     BackupChecks.check(own.backups().status(), branches, found);
     ClusterChecks.certificates(own.certificates(), now, found);
     own.health().check(now, found);

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -313,7 +314,7 @@ final class ProblemsTest extends ProblemsFixture {
         new CertificateAuthority(CertificateAuthority.create("other", issued, year))
             .issue("api", List.of("a-host"), issued, year)
             .certificate();
-    api.certificates.watch(() -> Map.of("the API", certificate));
+    api.certificates.watch(Holder.API, () -> certificate);
 
     assertThat(listed(ADMIN_KEY)).containsExactly("CERTIFICATE_EXPIRING the API");
     assertThat(since(ProblemCode.CERTIFICATE_EXPIRING)).isEqualTo(NOW.minus(Duration.ofDays(20)));
