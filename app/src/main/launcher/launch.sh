@@ -99,6 +99,7 @@ java_options() {
   case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
   library_permissions
   options+=("${permissions[@]}")
+  # shellcheck disable=SC2154 # The caller sets library.
   if [ -s "$library/sealift.jsa" ]; then
     # Java ignores an archive that does not fit its version or the jars. That is no error for the user.
     local silent='cds*=off'
@@ -135,6 +136,7 @@ archive_classes() {
   class_path init
   # The archive fits only commands with the same permissions.
   library_permissions
+  # shellcheck disable=SC2154 # The caller sets java.
   "$java" "${permissions[@]}" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 \
     "${path[@]}" io.sealift.app.ClassTraining >/dev/null 2>&1 </dev/null || true
   class_path version

@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # usage: create-guest.sh BUILDER GUEST OUT BYTES
 # Writes a Debian disk with at least BYTES of data. Builds the small disk GUEST first, unless it exists.
 # Further copies of GUEST follow its last partition, so all data compresses as that of a real system.

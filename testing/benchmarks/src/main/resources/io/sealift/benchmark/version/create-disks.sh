@@ -56,6 +56,7 @@ packages_on() {
 versions() {
   if [ -e complete ]; then return; fi
   # The package sources of this machine.
+  # shellcheck disable=SC2016 # apt-get fills them in.
   apt-get indextargets 'Created-By: Packages' 'Origin: Debian' \
     --format 'deb $(REPO_URI) $(RELEASE) $(COMPONENT)' >sources
   install_system old "$packages" sources
