@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.protocol.api.ApiRoute;
 import java.util.Objects;

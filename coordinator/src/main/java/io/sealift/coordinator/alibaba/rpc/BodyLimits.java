@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.api.http.RequestHead;
+import io.sealift.coordinator.http.RequestHead;
 import io.sealift.protocol.api.RefusedException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.api.http.AuthenticatedRequest;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.http.AuthenticatedRequest;
+import io.sealift.coordinator.http.Commands;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import java.time.Instant;

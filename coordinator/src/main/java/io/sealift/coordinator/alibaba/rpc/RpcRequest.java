@@ -2,10 +2,10 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcResponses.Format;
-import io.sealift.coordinator.api.http.HttpExchange;
-import io.sealift.coordinator.api.http.QueryString;
-import io.sealift.coordinator.api.http.RequestHead;
-import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
+import io.sealift.coordinator.http.HttpExchange;
+import io.sealift.coordinator.http.QueryString;
+import io.sealift.coordinator.http.RequestHead;
+import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.security.signature.SignedRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditReader.Question;
 import io.sealift.protocol.api.AccountApi;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.BackupApi;

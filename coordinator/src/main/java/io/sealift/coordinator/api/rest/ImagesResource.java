@@ -1,8 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
@@ -12,6 +9,9 @@ import io.sealift.coordinator.command.CatalogCommand.Resource;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ImageQuery;
 import io.sealift.coordinator.query.ListPage;

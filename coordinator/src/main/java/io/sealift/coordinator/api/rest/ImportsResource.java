@@ -4,12 +4,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.rules.ImportComparison;
 import io.sealift.coordinator.rules.OlderVersions;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Response.Event;
-import io.sealift.coordinator.api.http.Response.Position;
-import io.sealift.coordinator.api.http.RouteHandler;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Response.Event;
+import io.sealift.coordinator.http.Response.Position;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobQuery;
 import io.sealift.coordinator.query.JobReader;

@@ -2,15 +2,15 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.RefusalLimit;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.RecoveryFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.JoinRules;

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.RouteHandler;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.ChangeKey;
 import io.sealift.coordinator.command.Command.CreateKey;
 import io.sealift.coordinator.command.Command.DescribeKey;
 import io.sealift.coordinator.command.Command.SetKeyRotation;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.model.CopyJobId;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.StatusJson;

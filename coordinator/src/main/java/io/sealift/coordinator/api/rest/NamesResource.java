@@ -2,13 +2,13 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.RouteHandler;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.NameQuery;

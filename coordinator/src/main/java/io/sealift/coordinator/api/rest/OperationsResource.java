@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;

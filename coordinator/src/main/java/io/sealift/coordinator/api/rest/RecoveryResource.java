@@ -1,11 +1,11 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.model.RegionId;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.api.AccountApi;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.SnapshotQuery;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.api.http.Call;
+import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.AccountId;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenApiPage {
   private static final int LINE = 120;
-  private static final String HTTP = "io.sealift.coordinator.api.http.";
+  private static final String HTTP = "io.sealift.coordinator.http.";
 
   private final ApiSources sources;
   private final Schemas schemas;

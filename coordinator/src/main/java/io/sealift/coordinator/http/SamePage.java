@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.SignedRequest;

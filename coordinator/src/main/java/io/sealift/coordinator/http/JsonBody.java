@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MapperFeature;

@@ -3,6 +3,6 @@
  * streams. Contains no resources.
  */
 @NullMarked
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,5 @@
 /** Facts about single parts of the way that a request takes. */
 @NullMarked
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import org.jspecify.annotations.NullMarked;

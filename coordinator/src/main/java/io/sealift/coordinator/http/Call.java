@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

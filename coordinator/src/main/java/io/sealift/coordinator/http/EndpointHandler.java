@@ -1,14 +1,14 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.coordinator.account.Authenticator.Effect;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.api.http.RequestHead.BodyFormat;
-import io.sealift.coordinator.api.http.RequestPipeline.ErrorResponse;
-import io.sealift.coordinator.api.http.RestAuthenticator.Access;
-import io.sealift.coordinator.api.http.RestAuthenticator.Caller;
 import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.http.RequestHead.BodyFormat;
+import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
+import io.sealift.coordinator.http.RestAuthenticator.Access;
+import io.sealift.coordinator.http.RestAuthenticator.Caller;
 import io.sealift.model.IdSource;
 import io.sealift.model.Right;
 import io.sealift.model.release.ReleaseHeader;

@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,9 +1,9 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.api.http.EndpointHandler.EndpointSpec;
-import io.sealift.coordinator.api.http.RestAuthenticator.Access;
+import io.sealift.coordinator.http.EndpointHandler.EndpointSpec;
+import io.sealift.coordinator.http.RestAuthenticator.Access;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Reason;

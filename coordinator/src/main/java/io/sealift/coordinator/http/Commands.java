@@ -1,4 +1,4 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.CommandSender;

@@ -1,7 +1,7 @@
-package io.sealift.coordinator.api.http;
+package io.sealift.coordinator.http;
 
-import io.sealift.coordinator.api.http.Response.Event;
-import io.sealift.coordinator.api.http.Response.Position;
+import io.sealift.coordinator.http.Response.Event;
+import io.sealift.coordinator.http.Response.Position;
 import io.sealift.protocol.message.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
