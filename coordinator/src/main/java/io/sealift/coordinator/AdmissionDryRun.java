@@ -9,10 +9,10 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
 import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -60,7 +60,8 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         plan.targets().stream().filter(each -> each.region().equals(region)).findFirst();
     if (target.filter(CopyPlan.Target::isPresent).isPresent()) {
       return PlannedTarget.present(
-          region, KeyAlias.nameOf(state, target.get().existing().orElseThrow().keyReference()));
+          region,
+          KeyDisplayNames.nameOf(state, target.get().existing().orElseThrow().keyReference()));
     }
     Optional<Long> free =
         agents
@@ -109,7 +110,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
             .map(CopyPlan.Target::keyReference)
             .filter(key -> !key.equals(KeyReference.DEFAULT))
             .map(Open::of),
-        target.map(planned -> KeyAlias.nameOf(state, planned.keyReference())),
+        target.map(planned -> KeyDisplayNames.nameOf(state, planned.keyReference())),
         bases.stream()
             .findFirst()
             .flatMap(disk -> new OlderVersions(state).describe(account, disk)),

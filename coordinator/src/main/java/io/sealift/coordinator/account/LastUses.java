@@ -51,7 +51,7 @@ public final class LastUses {
   /** Returns the last use of a key, within {@link AccessKeyUse#PRECISION}. */
   public Optional<Instant> of(ClusterState state, String accessKeyId) {
     return Optional.ofNullable(unrecorded.get(accessKeyId))
-        .filter(at -> AccessKeyUse.isNews(state, accessKeyId, at))
+        .filter(at -> state.accessKeys().isNewUse(accessKeyId, at))
         .or(() -> AccessKeyUse.last(state, accessKeyId));
   }
 
@@ -64,7 +64,7 @@ public final class LastUses {
         state ->
             unrecorded
                 .entrySet()
-                .removeIf(use -> !AccessKeyUse.isNews(state, use.getKey(), use.getValue())));
+                .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
     Map<String, Instant> news =
         unrecorded.entrySet().stream()
             .limit(KEYS_AT_ONCE)

@@ -87,7 +87,9 @@ final class Dispatcher implements Decider {
    * so a new window takes effect within that time.
    */
   private void followCalendar(RegionId region) {
-    RegionRate rate = RegionRate.at(state(), region, roster().agents(region, engineTime()), now());
+    int dispatched = state().work().dispatchedSegments(region);
+    RegionRate rate =
+        RegionRate.at(state(), region, roster().agents(region, engineTime()), dispatched, now());
     if (!rate.equals(RegionRate.of(state(), region))) {
       changes().put(rate);
     }
@@ -140,7 +142,7 @@ final class Dispatcher implements Decider {
     RegionRate rate = RegionRate.of(state(), region);
     for (;
         room > 0
-            && rate.hasRoom(state(), slots + beside)
+            && state().segmentQueue().hasRoom(rate, slots + beside)
             && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT;
         room--) {
       Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);

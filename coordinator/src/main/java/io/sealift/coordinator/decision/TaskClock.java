@@ -120,7 +120,8 @@ record TaskClock(DecisionContext context) implements Decider {
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
     return task.work() instanceof CopyTask.Segment
-        && (rate.isOff() || (wasTooSlow && !rate.hasRoom(state(), Integer.MAX_VALUE)));
+        && (rate.isOff()
+            || (wasTooSlow && !state().segmentQueue().hasRoom(rate, Integer.MAX_VALUE)));
   }
 
   /**

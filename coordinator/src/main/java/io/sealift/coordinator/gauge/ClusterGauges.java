@@ -130,7 +130,8 @@ public final class ClusterGauges {
           .snapshots()
           .forEach(
               disk ->
-                  running.merge(target.region(), RegionTraffic.uncounted(state, disk), Long::sum));
+                  running.merge(
+                      target.region(), state.segments().uncountedTraffic(disk), Long::sum));
     }
     for (RegionId region : state.regions()) {
       RegionTraffic ended = RegionTraffic.of(state, region);

@@ -114,7 +114,8 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     rows.count(MetricNames.HOLDS, tags, state.counts().holds(region));
     rows.count(MetricNames.SNAPSHOTS_DAMAGED, tags, state.health().damaged(region).size());
     Scrub scrub = Scrub.of(state, region);
-    Instant next = scrub.dueAt(state).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
+    Instant next =
+        state.health().dueAt(scrub).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
     rows.between(MetricNames.SCRUB_LATE, tags, next, now);
   }
 

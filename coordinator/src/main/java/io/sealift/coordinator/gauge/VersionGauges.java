@@ -3,13 +3,13 @@ package io.sealift.coordinator.gauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.RuleScan;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.NamedVersions;
-import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -121,7 +121,7 @@ final class VersionGauges {
       NamedVersions named, RegionId region, List<VersionId> wanted) {
     Predicate<VersionId> lacks = version -> !named.lacking(version, List.of(region)).isEmpty();
     Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
-    if (oldest.isEmpty() || Region.unjoinedOnRouteTo(named.state(), region).isPresent()) {
+    if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
       return Optional.empty();
     }
     // The newest version counts before its release too, because the release waits for this region.

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.query.FollowerStates;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameId;
@@ -43,7 +44,7 @@ final class HostChecks {
           .isEmpty()) {
         continue;
       }
-      FollowerState now = host.lastKnownState(state);
+      FollowerState now = FollowerStates.lastKnownState(state, host);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
       // Time stops with an absence: it neither starts nor ends the problem of a host.
@@ -98,7 +99,7 @@ final class HostChecks {
   /** Also counts the hosts of an absent site. Otherwise a site could hide them by going silent. */
   private static void checkWithdrawn(ClusterState state, List<Finding> found) {
     state.all(Follower.class, Follower.KIND).stream()
-        .filter(host -> host.hasWithdrawn(state))
+        .filter(host -> FollowerStates.hasWithdrawn(state, host))
         .filter(
             host ->
                 new NamedVersions(state, host.nameId(), host.account())
@@ -123,7 +124,7 @@ final class HostChecks {
             .formatted(who(report, hosts), image, report.version().orElseThrow());
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Remedy remedy =
-        report.hasTimer() && first.lastKnownState(state) != FollowerState.SILENT
+        report.hasTimer() && FollowerStates.lastKnownState(state, first) != FollowerState.SILENT
             ? Remedy.of("to see all hosts", "image list", image)
             : gone.remedy("make a pass on the host; or, if it is gone");
     return forTheirAccount(
@@ -152,7 +153,7 @@ final class HostChecks {
   private static Finding finding(ClusterState state, List<Follower> hosts) {
     Optional<Follower> lacking =
         hosts.stream()
-            .filter(host -> host.lastKnownState(state) == FollowerState.BEHIND)
+            .filter(host -> FollowerStates.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
     Follower first = lacking.orElse(hosts.get(0));
     HostReport report = first.report();
@@ -161,7 +162,7 @@ final class HostChecks {
     String subject = first.account() + "/" + image;
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Finding finding;
-    if (first.lastKnownState(state) == FollowerState.SILENT) {
+    if (FollowerStates.lastKnownState(state, first) == FollowerState.SILENT) {
       String message =
           "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
       finding =

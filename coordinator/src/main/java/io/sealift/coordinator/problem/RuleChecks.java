@@ -2,6 +2,7 @@ package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.NameReader;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
@@ -57,7 +58,8 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   }
 
   private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
-    List<RegionId> lacking = copies.named().lacking(version, copies.rule().awaited(state));
+    List<RegionId> lacking =
+        copies.named().lacking(version, AwaitedRegions.of(state, copies.rule()));
     Map<RegionId, Blocked> late = new TreeMap<>();
     List<RegionId> sources = holders(version, copies.named());
     Optional<Blocked> noSource =

@@ -3,13 +3,13 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -170,7 +170,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         Optional.of(version.has(Version.Status.WITHDRAWN)).filter(withdrawn -> withdrawn),
         percent(state, image, now),
-        Optional.of(KeyAlias.nameOf(state, image.keyReference())).filter(key -> isOwn),
+        Optional.of(KeyDisplayNames.nameOf(state, image.keyReference())).filter(key -> isOwn),
         Optional.of(Open.of(image.keyReference())).filter(key -> isOwn && image.isEncrypted()),
         Optional.of(true).filter(any -> !isOwn && image.isEncrypted()),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
@@ -50,7 +51,7 @@ public final class CatalogViews {
         state.references().aliasesOf(key.keyId()).stream().map(KeyAlias::name).toList();
     return new KeyJson(
         key.keyId(),
-        KeyAlias.nameOf(state, reference),
+        KeyDisplayNames.nameOf(state, reference),
         key.region(),
         Open.of(key.state()),
         key.version(),
@@ -76,7 +77,7 @@ public final class CatalogViews {
         snapshot.geometry().sizeBytes(),
         storedBytes,
         snapshot.digest(),
-        KeyAlias.nameOf(state, snapshot.keyReference()),
+        KeyDisplayNames.nameOf(state, snapshot.keyReference()),
         encrypted ? Optional.of(Open.of(snapshot.keyReference())) : Optional.empty(),
         snapshot.source().map(source -> source.region()),
         snapshot.source().map(source -> source.snapshotId()),
@@ -135,7 +136,7 @@ public final class CatalogViews {
         operation.createdAt(),
         OperationRules.whyNotCancellable(state, operation).isEmpty(),
         keyId.isPresent()
-            ? keyId.map(id -> KeyAlias.nameOf(state, KeyReference.of(id)))
+            ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
             : imageId.flatMap(state::image).map(image -> image.version().toString()),
         keyId,
         imageId,

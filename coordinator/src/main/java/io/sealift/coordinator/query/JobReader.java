@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.ClusterState;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
@@ -143,7 +143,7 @@ public final class JobReader {
             .findFirst(),
         target.imageId(),
         target.snapshots(),
-        KeyAlias.nameOf(state, target.keyReference()),
+        KeyDisplayNames.nameOf(state, target.keyReference()),
         Open.of(TargetStateName.of(target.state().getClass())),
         done.percent(),
         done.bytesTotal(),

@@ -1,8 +1,10 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Blocked;
 import io.sealift.coordinator.state.AccessScope;
@@ -11,7 +13,6 @@ import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -128,7 +129,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                     host.report().region(),
                     host.report().host(),
                     host.report().entry(),
-                    Open.of(host.state(state)),
+                    Open.of(FollowerStates.of(state, host)),
                     host.report().version(),
                     host.report().quotedError(),
                     ClockReading.timeOfDay(state, host.heardAt()),
@@ -181,9 +182,9 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
               Optional.of(chosen)
                   .filter(found -> !found.equals(KeyReference.DEFAULT))
                   .map(Open::of),
-              KeyAlias.nameOf(state, key),
+              KeyDisplayNames.nameOf(state, key),
               rule.optional().contains(region),
-              rule.leavesOut(state, region),
+              AwaitedRegions.leavesOut(state, rule, region),
               named.behind(region)));
     }
     Map<String, Integer> keepIn = new TreeMap<>();
@@ -256,7 +257,9 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         ruled.filter(rule -> !rule.copies().stuckRegions(id, awaited).isEmpty()).isPresent(),
         named.rollbackObstacles(
             version.id(),
-            ruled.map(rule -> rule.copies().rule().awaited(named.state())).orElse(List.of())),
+            ruled
+                .map(rule -> AwaitedRegions.of(named.state(), rule.copies().rule()))
+                .orElse(List.of())),
         shown,
         CatalogViews.signatures(
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));

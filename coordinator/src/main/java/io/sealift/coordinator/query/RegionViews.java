@@ -169,12 +169,12 @@ public final class RegionViews {
 
   static ScrubJson scrub(ClusterState state, RegionId region) {
     Scrub scrub = Scrub.of(state, region);
-    boolean running = scrub.pass().isPresent() || scrub.hasStep(state);
+    boolean running = scrub.pass().isPresent() || state.work().hasStep(scrub);
     return new ScrubJson(
         scrub.everySeconds(),
         scrub.bytesPerSecond(),
         running,
-        scrub.dueAt(state).filter(due -> !running),
+        state.health().dueAt(scrub).filter(due -> !running),
         scrub.last().map(Scrub.Ended::endedAt),
         scrub.last().map(Scrub.Ended::unchecked).orElse(0L));
   }

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
@@ -116,8 +116,9 @@ public record RestoreReader(ClusterState state) {
     Collection<RegionId> holders =
         name.isEmpty()
             ? state.regions()
-            : Share.Subject.of(name.get())
-                .images(state)
+            : state
+                .names()
+                .coveredBy(Share.Subject.of(name.get()))
                 .flatMap(id -> state.image(id).stream())
                 .map(Image::region)
                 .distinct()
@@ -167,7 +168,7 @@ public record RestoreReader(ClusterState state) {
             .newestFirst()
             .map(Version::id)
             .filter(version -> named.images(version).anyMatch(kept::isExpired))
-            .filter(version -> !Hold.keeps(named, version))
+            .filter(version -> !HoldRules.keeps(named, version))
             .map(VersionId::number)
             .toList());
   }

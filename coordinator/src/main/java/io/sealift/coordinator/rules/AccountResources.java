@@ -166,14 +166,14 @@ public record AccountResources(ClusterState state, AccountId account) {
       throw new RefusedException(
           Reason.KEY_NOT_ENABLED,
           field,
-          KeyAlias.nameOf(state, key.keyId()),
+          KeyDisplayNames.nameOf(state, key.keyId()),
           "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
       throw new RefusedException(
           Reason.KEY_NOT_ENABLED,
           field,
-          KeyAlias.nameOf(state, KeyReference.of(key.keyId())),
+          KeyDisplayNames.nameOf(state, KeyReference.of(key.keyId())),
           key.state().words());
     }
     return KeyReference.of(key.keyId());

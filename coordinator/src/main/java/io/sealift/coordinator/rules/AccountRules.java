@@ -125,7 +125,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
     return new CatalogChange(
         "access keys",
         request.lastUses().entrySet().stream()
-            .filter(use -> AccessKeyUse.isNews(state, use.getKey(), use.getValue()))
+            .filter(use -> state.accessKeys().isNewUse(use.getKey(), use.getValue()))
             .<Entity>map(use -> new AccessKeyUse(use.getKey(), use.getValue()))
             .toList(),
         List.of());

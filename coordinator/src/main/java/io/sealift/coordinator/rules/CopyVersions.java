@@ -3,7 +3,6 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
@@ -122,7 +121,7 @@ record CopyVersions(
           field + ".keyId",
           image.region(),
           image.version(),
-          KeyAlias.nameOf(state, image.keyReference()));
+          KeyDisplayNames.nameOf(state, image.keyReference()));
     }
     if (image.isBeingMade()) {
       throw new RefusedException(

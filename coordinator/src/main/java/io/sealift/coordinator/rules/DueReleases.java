@@ -14,12 +14,13 @@ public record DueReleases(NamedVersions named, ReplicationRule rule) {
    * Returns the unreleased versions after the latest that all required regions have, newest first.
    */
   public List<Version> complete() {
-    List<RegionId> awaited = rule.awaited(named.state());
+    List<RegionId> awaited = AwaitedRegions.of(named.state(), rule);
     return named
         .newestFirst()
         .takeWhile(version -> !named.isReleased(version))
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.SKIPPED))
-        .filter(version -> rule.accepts(named, version) && named.isComplete(version.id(), awaited))
+        .filter(
+            version -> named.isAcceptedBy(rule, version) && named.isComplete(version.id(), awaited))
         .toList();
   }
 

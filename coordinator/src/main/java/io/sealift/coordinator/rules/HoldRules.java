@@ -6,6 +6,7 @@ import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;
@@ -71,7 +72,7 @@ public final class HoldRules {
 
   /** Refuses to delete an image that linked disks need, and names the first of them. */
   public static void requireNone(ClusterState state, Image image) {
-    List<Hold> holds = Hold.needing(state, image);
+    List<Hold> holds = needing(state, image);
     if (!holds.isEmpty()) {
       Hold first = holds.get(0);
       String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
@@ -98,5 +99,31 @@ public final class HoldRules {
       throw RefusedException.conflict(
           "jobId", "job %s has replaced this copy".formatted(later.get().jobId()));
     }
+  }
+
+  /**
+   * Returns the holds of disks that may read this image. The disks of a failed or lost copy read
+   * its source, or the copy that replaces it.
+   */
+  public static List<Hold> needing(ClusterState state, Image image) {
+    return state
+        .counts()
+        .heldImages(image.account())
+        .flatMap(id -> state.image(id).stream())
+        .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
+        .flatMap(held -> Hold.on(state, held.imageId()).stream())
+        .toList();
+  }
+
+  /** Whether linked disks need any image of the version. Retention then keeps all of them. */
+  public static boolean keeps(NamedVersions named, VersionId version) {
+    return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
+  }
+
+  private static boolean standsIn(Image image, Image held) {
+    return NamedVersions.isVacant(held)
+        && !NamedVersions.isVacant(image)
+        && ((held.region().equals(image.region()) && held.version().equals(image.version()))
+            || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }
 }

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
@@ -97,7 +96,7 @@ public record KeptVersions(
    */
   private static boolean awaitsRelease(NamedVersions named, ReplicationRule rule, Version version) {
     return (version.status().isOpen() || version.has(Status.UNSIGNED))
-        && rule.accepts(named, version);
+        && named.isAcceptedBy(rule, version);
   }
 
   public Choice in(RegionId region) {
@@ -133,7 +132,9 @@ public record KeptVersions(
 
   /** Returns the regions that want the version, and that a release waits for. */
   public List<RegionId> awaited(VersionId version) {
-    return rule.awaited(named.state()).stream().filter(region -> wants(version, region)).toList();
+    return AwaitedRegions.of(named.state(), rule).stream()
+        .filter(region -> wants(version, region))
+        .toList();
   }
 
   public boolean isExpired(Image image) {
@@ -154,7 +155,7 @@ public record KeptVersions(
       return Optional.of("this region has no newer released version");
     }
     // All copies of a held version stay, because a repair of the held image needs them.
-    if (Hold.keeps(named, image.version())) {
+    if (HoldRules.keeps(named, image.version())) {
       return Optional.of("linked disks hold it");
     }
     try {

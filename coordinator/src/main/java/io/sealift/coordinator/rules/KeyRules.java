@@ -93,7 +93,7 @@ public record KeyRules(ClusterState state, AccountId account) {
       String alias = named(key.region(), name, id).name();
       return Optional.of(new PutAlias(key.region().value(), alias, id.value(), Existing.REFUSED));
     }
-    String old = KeyAlias.nameOf(state, KeyReference.of(id));
+    String old = KeyDisplayNames.nameOf(state, KeyReference.of(id));
     if (!old.equals(name)) {
       throw RefusedException.conflict("name", "the key has the name %s already".formatted(old));
     }
@@ -145,7 +145,7 @@ public record KeyRules(ClusterState state, AccountId account) {
       throw RefusedException.conflict(
           "keyId",
           "another change of key "
-              + KeyAlias.nameOf(state, keyId)
+              + KeyDisplayNames.nameOf(state, keyId)
               + " is still running, or waits for an agent");
     }
   }

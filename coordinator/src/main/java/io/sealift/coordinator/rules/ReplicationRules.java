@@ -2,7 +2,6 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
@@ -186,7 +185,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
               .keyId()
               .map(
                   named ->
-                      List.of(before.value(), KeyAlias.nameOf(state, before)).contains(named)
+                      List.of(before.value(), KeyDisplayNames.nameOf(state, before)).contains(named)
                           ? before
                           : new AccountResources(state, account)
                               .requireKey(field + ".keyId", region, named))

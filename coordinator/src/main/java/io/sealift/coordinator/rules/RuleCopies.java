@@ -5,10 +5,8 @@ import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.NamedVersions;
-import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -108,7 +106,7 @@ public record RuleCopies(
 
   /** Says that a required region or its hub is absent, and what follows for releases. */
   public Optional<Blocked> absence(VersionId version, RegionId region) {
-    Optional<RegionId> unjoined = Region.unjoinedOnRouteTo(state(), region);
+    Optional<RegionId> unjoined = AwaitedRegions.unjoinedOnRouteTo(state(), region);
     if (unjoined.isPresent()) {
       return Optional.of(
           new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
@@ -130,7 +128,7 @@ public record RuleCopies(
 
   private String effect(VersionId version, RegionId region) {
     boolean isReleased = named.find(version.number()).filter(named::isReleased).isPresent();
-    return rule.leavesOut(state(), region)
+    return AwaitedRegions.leavesOut(state(), rule, region)
         ? "; releases leave it out"
         : (isReleased ? "; only later releases wait for it" : "; releases wait for it")
             + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
@@ -201,7 +199,7 @@ public record RuleCopies(
 
   private Remedy makeKeyUsable(Image image) {
     KeyReference key = image.keyReference();
-    List<String> name = KeyAlias.arguments(state(), new KeyId(key.value()), image.region());
+    List<String> name = KeyDisplayNames.arguments(state(), new KeyId(key.value()), image.region());
     return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
         ? new Remedy("to enable it", "key enable", name)
         : new Remedy("to keep the key and its images", "key cancel-deletion", name);

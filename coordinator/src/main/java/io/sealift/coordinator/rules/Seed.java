@@ -2,7 +2,6 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.VersionId;
@@ -88,7 +87,7 @@ public record Seed(Image original, Optional<Image> replaced) {
           "keyId",
           running.get().region(),
           original.version(),
-          KeyAlias.nameOf(state, running.get().keyReference()));
+          KeyDisplayNames.nameOf(state, running.get().keyReference()));
     }
   }
 }

@@ -14,19 +14,8 @@ public record AccessKeyUse(String accessKeyId, Instant at) implements Entity {
   /** The journal gets at most one use of a key in this time. */
   public static final Duration PRECISION = Duration.ofHours(1);
 
-  public static Optional<Instant> last(ClusterState state, String accessKeyId) {
+  public static Optional<Instant> last(Entities state, String accessKeyId) {
     return state.find(AccessKeyUse.class, KIND + accessKeyId).map(AccessKeyUse::at);
-  }
-
-  /**
-   * Whether the journal should record this use. It also does if the recorded time is far in the
-   * future, because that came from a wrong clock.
-   */
-  public static boolean isNews(ClusterState state, String accessKeyId, Instant at) {
-    return state.accessKeys().ownerOf(accessKeyId).isPresent()
-        && last(state, accessKeyId)
-            .filter(known -> Duration.between(known, at).abs().compareTo(PRECISION) < 0)
-            .isEmpty();
   }
 
   @Override

@@ -101,7 +101,7 @@ public record CatalogEntry(
    */
   public static CatalogEntry of(ClusterState state, Snapshot snapshot) {
     SnapshotId id = snapshot.snapshotId();
-    Snapshot place = Repair.replacedBy(state, snapshot).orElse(snapshot);
+    Snapshot place = state.references().replacedBy(snapshot).orElse(snapshot);
     Optional<OfImage> image =
         state
             .imagesOf(place.snapshotId())

@@ -34,12 +34,12 @@ public record ClockReading(
     return KEY;
   }
 
-  public static Optional<ClockReading> of(ClusterState state) {
+  public static Optional<ClockReading> of(Entities state) {
     return state.find(ClockReading.class, KEY);
   }
 
   /** Returns the reading that the journal must hold now. It changes rarely. */
-  public static ClockReading next(ClusterState state, Instant engineTime, Instant now) {
+  public static ClockReading next(Entities state, Instant engineTime, Instant now) {
     ClockReading fresh = new ClockReading(engineTime, now, now, 0);
     ClockReading last = of(state).orElse(fresh);
     Duration passed = Duration.between(last.engineTime, engineTime);
@@ -63,7 +63,7 @@ public record ClockReading(
    * Returns the wall clock's time if the last reading confirms it, and else the nearest time that
    * it confirms. That is at most two intervals too late.
    */
-  public static Instant confirmed(ClusterState state, Instant now) {
+  public static Instant confirmed(Entities state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
     Instant until = from.plus(INTERVAL.multipliedBy(2));
     return Collections.max(List.of(from, Collections.min(List.of(now, until))));
@@ -75,7 +75,7 @@ public record ClockReading(
   }
 
   /** Converts a time of the engine for users. */
-  public static Instant timeOfDay(ClusterState state, Instant time) {
+  public static Instant timeOfDay(Entities state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))
         .orElse(time);

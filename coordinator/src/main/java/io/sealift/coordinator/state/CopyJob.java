@@ -59,7 +59,7 @@ public record CopyJob(
   }
 
   /** Returns the digest of the job's image, while one of its targets has that image. */
-  public Optional<ImageDigest> digest(ClusterState state) {
+  public Optional<ImageDigest> digest(Entities state) {
     return targets.stream()
         .flatMap(region -> state.target(new TargetId(jobId, region)).stream())
         .flatMap(target -> target.digest(state).stream())
@@ -67,7 +67,7 @@ public record CopyJob(
   }
 
   /** Returns the request with the job's token, while the journal keeps it. */
-  public Optional<AcceptedRequest> request(ClusterState cluster) {
+  public Optional<AcceptedRequest> request(Entities cluster) {
     return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
   }
 }

@@ -1,15 +1,12 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.AccountId;
-import io.sealift.protocol.api.FollowApi.FollowerState;
 import io.sealift.protocol.api.FollowApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.StrictJson;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The last report of a host that follows an image.
@@ -20,9 +17,6 @@ import java.util.Optional;
 public record Follower(NameId nameId, AccountId account, HostReport report, Instant heardAt)
     implements Entity {
   public static final String KIND = "follower/";
-
-  /** A host reports once an hour, and a large import may delay that. */
-  private static final Duration SILENCE = Duration.ofHours(3);
 
   @Override
   public String key() {
@@ -35,12 +29,12 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
   }
 
   /** Returns all hosts of an account. */
-  public static List<Follower> of(ClusterState state, AccountId account) {
+  public static List<Follower> of(Entities state, AccountId account) {
     return List.copyOf(state.all(Follower.class, KIND + account + "/"));
   }
 
   /** Returns an account's hosts for a name, by region and name. */
-  public static List<Follower> of(ClusterState state, AccountId account, NameId nameId) {
+  public static List<Follower> of(Entities state, AccountId account, NameId nameId) {
     return List.copyOf(state.all(Follower.class, prefix(account, nameId)));
   }
 
@@ -68,55 +62,11 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
     return StrictJson.bytes(report).length;
   }
 
-  /** Whether its template is of a withdrawn version, which may be deleted by now. */
-  public boolean hasWithdrawn(ClusterState state) {
-    return report
-        .version()
-        .filter(
-            number ->
-                NameRecord.of(state, nameId).hasWithdrawn(number)
-                    || new NamedVersions(state, nameId)
-                        .find(number)
-                        .filter(it -> it.has(Version.Status.WITHDRAWN))
-                        .isPresent())
-        .isPresent();
-  }
-
-  /** A withdrawn version still counts at an absent site, which could otherwise hide it. */
-  public FollowerState state(ClusterState state) {
-    if (RegionAbsence.of(state, report.region()).isPresent()) {
-      return hasWithdrawn(state) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
-    }
-    return lastKnownState(state);
-  }
-
   /** The {@code EngineTime} up to which its reports could arrive. */
-  public Instant knownUntil(ClusterState state) {
+  public Instant knownUntil(Entities state) {
     return RegionAbsence.of(state, report.region())
         .map(RegionAbsence::since)
         .or(() -> ClockReading.of(state).map(ClockReading::engineTime))
         .orElse(heardAt);
-  }
-
-  /** Its state by its last report, also if its site is absent now. */
-  public FollowerState lastKnownState(ClusterState state) {
-    Instant known = knownUntil(state);
-    if (report.hasTimer() && heardAt.plus(SILENCE).isBefore(known)) {
-      return FollowerState.SILENT;
-    }
-    if (hasWithdrawn(state)) {
-      return FollowerState.WITHDRAWN;
-    }
-    NamedVersions versions = new NamedVersions(state, nameId, account);
-    Optional<Integer> has = report.version();
-    if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
-      return FollowerState.CURRENT;
-    }
-    // A host does not go back to the older version of a region that is behind.
-    boolean hasAllItCan =
-        has.flatMap(versions::find).isPresent()
-            && versions.latestIn(report.region()).map(it -> it.version().number()).orElse(0)
-                <= has.get();
-    return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
   }
 }

@@ -20,12 +20,12 @@ public record HeldName(NameId id, Instant since) implements Entity {
   }
 
   /** Whether a name's rule releases and deletes nothing, for this reason or after a restore. */
-  public static boolean isHeld(ClusterState state, NameId id) {
+  public static boolean isHeld(Entities state, NameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }
 
   /** Returns since when a restore or a name waits for a confirmation. Empty if none does. */
-  public static Optional<Instant> waitingSince(ClusterState state) {
+  public static Optional<Instant> waitingSince(Entities state) {
     return Restore.of(state)
         .filter(restore -> !restore.confirmed())
         .map(Restore::at)

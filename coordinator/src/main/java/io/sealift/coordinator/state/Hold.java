@@ -47,34 +47,8 @@ public record Hold(
     return KIND + imageId + "/" + holdId;
   }
 
-  public static List<Hold> on(ClusterState state, ImageId imageId) {
+  public static List<Hold> on(Entities state, ImageId imageId) {
     return List.copyOf(state.all(Hold.class, key(imageId, "")));
-  }
-
-  /**
-   * Returns the holds of disks that may read this image. The disks of a failed or lost copy read
-   * its source, or the copy that replaces it.
-   */
-  public static List<Hold> needing(ClusterState state, Image image) {
-    return state
-        .counts()
-        .heldImages(image.account())
-        .flatMap(id -> state.image(id).stream())
-        .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
-        .flatMap(held -> on(state, held.imageId()).stream())
-        .toList();
-  }
-
-  /** Whether linked disks need any image of the version. Retention then keeps all of them. */
-  public static boolean keeps(NamedVersions named, VersionId version) {
-    return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
-  }
-
-  private static boolean standsIn(Image image, Image held) {
-    return NamedVersions.isVacant(held)
-        && !NamedVersions.isVacant(image)
-        && ((held.region().equals(image.region()) && held.version().equals(image.version()))
-            || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }
 
   /** Returns the host and the path for a sentence. */

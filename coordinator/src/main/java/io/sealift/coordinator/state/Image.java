@@ -114,12 +114,12 @@ public record Image(
   public record Source(RegionId region, ImageId imageId) {}
 
   /** Returns its snapshots in the order of its disks, without those that are gone. */
-  public Stream<Snapshot> disks(ClusterState state) {
+  public Stream<Snapshot> disks(Entities state) {
     return snapshots.stream().flatMap(id -> state.snapshot(id).stream());
   }
 
   /** Empty if the image has failed. See also {@link #onlyClaimsDigest}. */
-  public Optional<ImageDigest> digest(ClusterState state) {
+  public Optional<ImageDigest> digest(Entities state) {
     List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
     return found.size() == snapshots.size() ? Optional.of(ImageDigest.of(found)) : Optional.empty();
   }
@@ -133,7 +133,7 @@ public record Image(
   }
 
   /** Returns the digest with the machine that starts from the image. */
-  public Optional<Build> build(ClusterState state) {
+  public Optional<Build> build(Entities state) {
     return digest(state).map(ImageProfile.of(state, imageId).traits()::buildOf);
   }
 }

@@ -24,14 +24,14 @@ public final class ImageStatuses {
 
   private ImageStatuses() {}
 
-  public static ImageStatus of(ClusterState state, Image image) {
+  public static ImageStatus of(Entities state, Image image) {
     return Unusable.of(state, image)
         .map(Unusable::status)
         .orElseGet(() -> own(image, ImageProfile.of(state, image.imageId())));
   }
 
   /** For the ECS interface, which shows all images of a withdrawn version as deprecated. */
-  public static ImageStatus listed(ClusterState state, Image image) {
+  public static ImageStatus listed(Entities state, Image image) {
     ImageStatus status = of(state, image);
     return status == ImageStatus.AVAILABLE
             && Version.of(state, image.version()).has(Version.Status.WITHDRAWN)

@@ -23,7 +23,7 @@ public record JournalRevision(String term, long revision) implements Entity {
     return UNCOUNTED.stream().noneMatch(key::startsWith);
   }
 
-  public static JournalRevision of(ClusterState state) {
+  public static JournalRevision of(Entities state) {
     return state.find(JournalRevision.class, KEY).orElse(new JournalRevision("", 0));
   }
 
@@ -31,7 +31,7 @@ public record JournalRevision(String term, long revision) implements Entity {
     return new JournalRevision(term, revision + 1);
   }
 
-  public static JournalHistory history(ClusterState state) {
+  public static JournalHistory history(Entities state) {
     JournalRevision last = of(state);
     return new JournalHistory(
         new JournalPosition(journal(state), last.term, last.revision),
@@ -39,7 +39,7 @@ public record JournalRevision(String term, long revision) implements Entity {
   }
 
   /** Returns when the journal was created, restored or rebuilt, in milliseconds since 1970. */
-  public static long journal(ClusterState state) {
+  public static long journal(Entities state) {
     return Restore.of(state)
         .map(Restore::at)
         .or(() -> state.find(FinishedRestore.class, FinishedRestore.KEY).map(FinishedRestore::at))

@@ -27,7 +27,7 @@ public record KeyProfile(
     tags = Map.copyOf(tags);
   }
 
-  public static KeyProfile of(ClusterState state, KeyId keyId) {
+  public static KeyProfile of(Entities state, KeyId keyId) {
     return state
         .find(KeyProfile.class, KIND + keyId)
         .orElseGet(

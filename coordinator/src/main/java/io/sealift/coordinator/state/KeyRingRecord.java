@@ -40,7 +40,7 @@ public record KeyRingRecord(
     return KIND + region;
   }
 
-  public static KeyRingRecord of(ClusterState state, RegionId region) {
+  public static KeyRingRecord of(Entities state, RegionId region) {
     return state
         .find(KeyRingRecord.class, KIND + region)
         .orElseGet(

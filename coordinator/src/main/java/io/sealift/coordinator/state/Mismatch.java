@@ -35,11 +35,11 @@ public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) 
       return KIND + snapshotId + "/" + account + "/" + name;
     }
 
-    public boolean distrusts(ClusterState state, SnapshotId snapshotId) {
+    public boolean distrusts(Entities state, SnapshotId snapshotId) {
       return state.find(key(snapshotId)).isPresent();
     }
 
-    public boolean distrusts(ClusterState state, Image image) {
+    public boolean distrusts(Entities state, Image image) {
       return image.snapshots().stream().anyMatch(disk -> distrusts(state, disk));
     }
   }
@@ -50,13 +50,13 @@ public record Mismatch(SnapshotId snapshotId, Reporter reporter, Instant since) 
   }
 
   /** Whether a region or an access key has reported the image for its owner's account. */
-  public static boolean isReportedByOwner(ClusterState state, Image image) {
+  public static boolean isReportedByOwner(Entities state, Image image) {
     return image.snapshots().stream()
         .flatMap(disk -> of(state, disk).stream())
         .anyMatch(report -> report.reporter.account().equals(image.account()));
   }
 
-  public static List<Mismatch> of(ClusterState state, SnapshotId snapshotId) {
+  public static List<Mismatch> of(Entities state, SnapshotId snapshotId) {
     return List.copyOf(state.all(Mismatch.class, KIND + snapshotId + "/"));
   }
 }

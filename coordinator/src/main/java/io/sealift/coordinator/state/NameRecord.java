@@ -49,7 +49,7 @@ public record NameRecord(
             withdrawn.subList(Math.max(0, withdrawn.size() - MAX_WITHDRAWN), withdrawn.size()));
   }
 
-  public static NameRecord of(ClusterState state, NameId id) {
+  public static NameRecord of(Entities state, NameId id) {
     return state
         .find(NameRecord.class, KIND + id)
         .orElseGet(() -> new NameRecord(id, 0, Optional.empty(), List.of(), Optional.empty()));

@@ -252,7 +252,7 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
 
   /** Whether the name's rule requires a signature that the version lacks. */
   public boolean lacksSignature(Version version) {
-    return rule().filter(rule -> !rule.accepts(this, version)).isPresent();
+    return rule().filter(rule -> !isAcceptedBy(rule, version)).isPresent();
   }
 
   /** Returns the version and all that have or claim its build, the oldest first. */
@@ -308,5 +308,16 @@ public record NamedVersions(ClusterState state, NameId id, AccountId viewer) {
     return images(version)
         .map(image -> image.disks(state).map(Snapshot::digest).toList())
         .anyMatch(digests::equals);
+  }
+
+  /**
+   * Whether a version has the signature that the rule requires. A version that was refused once
+   * stays refused under a rule without keys, because a restore or a rebuild may only have lost
+   * them.
+   */
+  public boolean isAcceptedBy(ReplicationRule rule, Version version) {
+    return rule.trust().isEmpty()
+        ? !version.has(Version.Status.UNSIGNED)
+        : signatures(version).anyMatch(each -> rule.signerOf(each).isPresent());
   }
 }

@@ -31,34 +31,15 @@ public record Region(RegionId region, int generation, Status status, Optional<In
   }
 
   /** Returns the region's record, even if the region was removed. */
-  public static Optional<Region> of(ClusterState state, RegionId region) {
+  public static Optional<Region> of(Entities state, RegionId region) {
     return state.find(Region.class, KIND + region);
   }
 
-  public static Optional<Region> active(ClusterState state, RegionId region) {
+  public static Optional<Region> active(Entities state, RegionId region) {
     return of(state, region).filter(found -> !found.isRemoved());
   }
 
-  /**
-   * Returns the region, or one of its hubs, if it was added and has never had a machine. No host
-   * there can miss a version.
-   */
-  public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
-    return of(state, region)
-        .filter(found -> found.status == Status.ADDED && found.replacedAt.isEmpty())
-        .filter(
-            any ->
-                RegionStore.of(state, region).isEmpty()
-                    && state.images().in(region).stream().noneMatch(Image::isFinished))
-        .map(Region::region)
-        .or(
-            () ->
-                RegionSettings.of(state, region)
-                    .via()
-                    .flatMap(hub -> unjoinedOnRouteTo(state, hub)));
-  }
-
-  public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
+  public static Region added(Entities state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(
             () ->

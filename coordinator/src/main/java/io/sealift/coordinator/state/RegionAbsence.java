@@ -24,12 +24,12 @@ public record RegionAbsence(
     implements Entity {
   public static final String KIND = "region-absence/";
 
-  public static Optional<RegionAbsence> of(ClusterState state, RegionId region) {
+  public static Optional<RegionAbsence> of(Entities state, RegionId region) {
     return state.find(RegionAbsence.class, KIND + region);
   }
 
   /** Returns the absences that keep images from a region: its own, and those of its hubs. */
-  public static Stream<RegionAbsence> onRouteTo(ClusterState state, RegionId region) {
+  public static Stream<RegionAbsence> onRouteTo(Entities state, RegionId region) {
     return Stream.concat(
         of(state, region).stream(),
         RegionSettings.of(state, region).via().stream().flatMap(hub -> onRouteTo(state, hub)));
@@ -41,7 +41,7 @@ public record RegionAbsence(
   }
 
   /** Returns the length that the journal proves. So the engine and all readers agree on it. */
-  public long seconds(ClusterState state) {
+  public long seconds(Entities state) {
     Instant known = ClockReading.of(state).map(ClockReading::engineTime).orElse(since);
     return Math.max(notedSeconds, Duration.between(since, known).toSeconds());
   }

@@ -18,23 +18,24 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
   /** Several segments run even at a low rate, so that a slow copy leaves the rate to others. */
   private static final int SEVERAL = 4;
 
-  public static RegionRate of(ClusterState state, RegionId region) {
+  public static RegionRate of(Entities state, RegionId region) {
     return state
         .find(RegionRate.class, KIND + region)
         .orElseGet(() -> new RegionRate(region, Optional.empty(), 1));
   }
 
   /** Returns the rate at this time of day. Only agents that can have a segment get a share. */
-  public static RegionRate at(ClusterState state, RegionId region, int agents, Instant now) {
+  public static RegionRate at(
+      Entities state, RegionId region, int agents, int dispatchedSegments, Instant now) {
     RegionRate whole =
         new RegionRate(region, RegionSettings.of(state, region).calendar().rateAt(now), 1);
-    int segments = Math.max(whole.segmentsAtOnce(), state.work().dispatchedSegments(region));
+    int segments = Math.max(whole.segmentsAtOnce(), dispatchedSegments);
     return whole.bytesPerSecond.isEmpty()
         ? whole
         : new RegionRate(region, whole.bytesPerSecond, Math.max(1, Math.min(agents, segments)));
   }
 
-  public static DirectiveMessage directive(ClusterState state, RegionId region) {
+  public static DirectiveMessage directive(Entities state, RegionId region) {
     RegionRate rate = of(state, region);
     return new DirectiveMessage.RegionDirective(
         region,
@@ -47,28 +48,12 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
     return KIND + region;
   }
 
-  /**
-   * Whether another segment may be published. Segments of jobs with their own rate limit may leave
-   * most of the region's rate unused.
-   *
-   * @param places how many slow segments the agents can run, and still take other tasks
-   */
-  public boolean hasRoom(ClusterState state, int places) {
-    int published = state.work().dispatchedSegments(region);
-    return bytesPerSecond
-        .map(
-            rate ->
-                published < Math.min(places, rate / RateLimit.LOWEST.bytesPerSecond())
-                    && published - state.segmentQueue().limitedTasks(region) < segmentsAtOnce())
-        .orElse(true);
-  }
-
   public boolean isOff() {
     return bytesPerSecond.equals(Optional.of(0L));
   }
 
   /** Each segment gets at least the lowest rate, so that it ends before its ticket expires. */
-  private int segmentsAtOnce() {
+  public int segmentsAtOnce() {
     return bytesPerSecond
         .map(
             rate ->

@@ -1,12 +1,10 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
-import io.sealift.model.SnapshotId;
 import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -30,21 +28,10 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
     bytesByMonth = Collections.unmodifiableMap(new TreeMap<>(bytesByMonth));
   }
 
-  public static RegionTraffic of(ClusterState state, RegionId region) {
+  public static RegionTraffic of(Entities state, RegionId region) {
     return state
         .find(RegionTraffic.class, KIND + region)
         .orElseGet(() -> new RegionTraffic(region, Map.of()));
-  }
-
-  /**
-   * The bytes of a running copy. They are added when it ends, also by a failure. An import has
-   * none.
-   */
-  public static long uncounted(ClusterState state, SnapshotId snapshotId) {
-    boolean isRunningCopy =
-        !state.segments().of(snapshotId).isEmpty()
-            && state.snapshot(snapshotId).flatMap(Snapshot::source).isPresent();
-    return isRunningCopy ? state.segments().transferredBytes(List.of(snapshotId)) : 0;
   }
 
   public static YearMonth monthOf(Instant time) {

@@ -25,19 +25,19 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
     return KIND + snapshotId;
   }
 
-  public static Optional<Repair> of(ClusterState state, SnapshotId snapshotId) {
+  public static Optional<Repair> of(Entities state, SnapshotId snapshotId) {
     return state.find(Repair.class, KIND + snapshotId);
   }
 
   /** Returns the open target that repairs a snapshot. */
-  public static Optional<TargetCopy> running(ClusterState state, Snapshot broken) {
+  public static Optional<TargetCopy> running(Entities state, Snapshot broken) {
     return of(state, broken.snapshotId())
         .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
         .filter(target -> !target.state().isEnd());
   }
 
   /** Returns why the last try to repair a snapshot has failed. Empty while a try runs. */
-  public static Optional<String> failure(ClusterState state, Snapshot broken) {
+  public static Optional<String> failure(Entities state, Snapshot broken) {
     return of(state, broken.snapshotId())
         .flatMap(repair -> state.target(new TargetId(repair.jobId(), broken.region())))
         .flatMap(
@@ -46,13 +46,5 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
                     ? Optional.of(
                         "job %s could not repair it: %s".formatted(target.jobId(), failed.reason()))
                     : Optional.empty());
-  }
-
-  /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */
-  public static Optional<Snapshot> replacedBy(ClusterState state, Snapshot unfinished) {
-    return state
-        .references()
-        .repairBy(unfinished.jobId())
-        .flatMap(repair -> state.snapshot(repair.snapshotId()));
   }
 }

@@ -76,17 +76,6 @@ public record ReplicationRule(
     return trust.stream().filter(key -> key.fingerprint().equals(signature.signer())).findFirst();
   }
 
-  /**
-   * Whether a version has the signature that this rule requires. A version that was refused once
-   * stays refused under a rule without keys, because a restore or a rebuild may only have lost
-   * them.
-   */
-  public boolean accepts(NamedVersions named, Version version) {
-    return trust.isEmpty()
-        ? !version.has(Version.Status.UNSIGNED)
-        : named.signatures(version).anyMatch(each -> signerOf(each).isPresent());
-  }
-
   public boolean covers(RegionId region) {
     return allRegions
         ? !excluded.contains(region)
@@ -101,21 +90,6 @@ public record ReplicationRule(
   /** Returns the covered regions that are not optional. */
   public List<RegionId> required(Set<RegionId> ofCluster) {
     return regions(ofCluster).stream().filter(region -> !optional.contains(region)).toList();
-  }
-
-  /** Returns the regions that must have a version before its release. */
-  public List<RegionId> awaited(ClusterState state) {
-    return required(state.regions()).stream().filter(region -> !leavesOut(state, region)).toList();
-  }
-
-  /**
-   * Whether the region, or one of its hubs, has never joined, or has been absent for longer than
-   * releases wait.
-   */
-  public boolean leavesOut(ClusterState state, RegionId region) {
-    return Region.unjoinedOnRouteTo(state, region).isPresent()
-        || RegionAbsence.onRouteTo(state, region)
-            .anyMatch(absence -> absence.seconds(state) >= maxWaitSeconds.orElse(Long.MAX_VALUE));
   }
 
   /** Empty if the region keeps all versions. */

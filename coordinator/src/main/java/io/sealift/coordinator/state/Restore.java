@@ -56,7 +56,7 @@ public record Restore(
     return KEY;
   }
 
-  public static Optional<Restore> of(ClusterState state) {
+  public static Optional<Restore> of(Entities state) {
     return state.find(Restore.class, KEY);
   }
 
@@ -64,7 +64,7 @@ public record Restore(
    * Whether the journal may be outdated about this region. No work starts there, and nothing is
    * deleted.
    */
-  public static boolean holds(ClusterState state, RegionId region) {
+  public static boolean holds(Entities state, RegionId region) {
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 
@@ -72,7 +72,7 @@ public record Restore(
    * Whether a restore waits for its confirmation. Meanwhile no key is destroyed, and no rule
    * releases or deletes a version.
    */
-  public static boolean isUnconfirmed(ClusterState state) {
+  public static boolean isUnconfirmed(Entities state) {
     return of(state).filter(restore -> !restore.confirmed).isPresent();
   }
 
@@ -102,7 +102,7 @@ public record Restore(
   }
 
   /** Says how the head office has noticed a loss, while that waits for its confirmation. */
-  public static Optional<String> unconfirmedLoss(ClusterState state) {
+  public static Optional<String> unconfirmedLoss(Entities state) {
     return of(state).filter(restore -> !restore.confirmed).flatMap(Restore::loss);
   }
 

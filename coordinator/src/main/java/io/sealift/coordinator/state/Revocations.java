@@ -65,13 +65,13 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     entries = List.copyOf(entries);
   }
 
-  public static Revocations of(ClusterState state, Optional<NameId> name) {
+  public static Revocations of(Entities state, Optional<NameId> name) {
     Revocations none = new Revocations(name, List.of());
     return state.find(Revocations.class, none.key()).orElse(none);
   }
 
   /** Returns the entries that sites have brought back since the last restore. */
-  public static Stream<Entry> recovered(ClusterState state) {
+  public static Stream<Entry> recovered(Entities state) {
     long journal = JournalRevision.journal(state);
     return state.all(Revocations.class, KIND).stream()
         .flatMap(list -> list.entries.stream())

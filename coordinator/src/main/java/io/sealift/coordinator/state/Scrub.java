@@ -2,7 +2,6 @@ package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.SnapshotCheck;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,7 @@ public record Scrub(
   /** A pass that has ended. */
   public record Ended(Instant startedAt, Instant endedAt, long unchecked) {}
 
-  public static Scrub of(ClusterState state, RegionId region) {
+  public static Scrub of(Entities state, RegionId region) {
     return state
         .find(Scrub.class, KIND + region)
         .orElseGet(
@@ -67,24 +66,6 @@ public record Scrub(
   @Override
   public String key() {
     return KIND + region;
-  }
-
-  /**
-   * Returns when the running or the next pass is due. Empty if the scrub is off, or the region is
-   * empty.
-   */
-  public Optional<Instant> dueAt(ClusterState state) {
-    return state
-        .health()
-        .oldest(region)
-        .filter(oldest -> everySeconds > 0)
-        .map(Snapshot::createdAt)
-        .map(created -> last.map(Ended::startedAt).filter(created::isBefore).orElse(created))
-        .map(since -> since.plusSeconds(everySeconds));
-  }
-
-  public boolean hasStep(ClusterState state) {
-    return !state.work().tasksOf(new TargetId(SnapshotCheck.SCRUB, region)).isEmpty();
   }
 
   public Scrub at(Pass reached) {

@@ -46,17 +46,6 @@ public record Share(String id, Subject subject, AccountId account, Instant since
       return new Subject(Optional.empty(), Optional.empty(), Optional.of(imageId));
     }
 
-    /** Returns the images that it covers now. */
-    public Stream<ImageId> images(ClusterState state) {
-      if (nameId.isEmpty()) {
-        return imageId.stream();
-      }
-      return number
-          .map(Stream::of)
-          .orElseGet(() -> state.names().numbers(nameId.get()))
-          .flatMap(each -> state.names().images(nameId.get().version(each)).stream());
-    }
-
     /** As {@code alice/web}, {@code alice/web:7} or {@code m-…}. */
     @Override
     public String toString() {
@@ -77,12 +66,12 @@ public record Share(String id, Subject subject, AccountId account, Instant since
    * Returns the shares of an image, or those of a name and of all its versions, ordered by account.
    * A version counts as its name.
    */
-  public static List<Share> under(ClusterState state, Subject subject) {
+  public static List<Share> under(Entities state, Subject subject) {
     return List.copyOf(state.all(Share.class, subject.keyPrefix()));
   }
 
   /** Like {@link #under}, but also returns those that wait for the confirmation of a restore. */
-  public static List<Share> withSuspended(ClusterState state, Subject subject) {
+  public static List<Share> withSuspended(Entities state, Subject subject) {
     return Stream.concat(
             under(state, subject).stream(),
             state.all(Suspended.OfShare.class, Suspended.KIND + subject.keyPrefix()).stream()
@@ -91,7 +80,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   }
 
   /** Returns the name of the images that it covers. */
-  public NameId name(ClusterState state) {
+  public NameId name(Entities state) {
     return subject
         .nameId()
         .orElseGet(() -> subject.imageId().flatMap(state::image).orElseThrow().version().nameId());

@@ -22,7 +22,7 @@ public sealed interface Suspended extends Entity {
   String name();
 
   /** Returns all suspended rights, the access keys first. */
-  static List<Suspended> all(ClusterState state) {
+  static List<Suspended> all(Entities state) {
     return List.copyOf(state.all(Suspended.class, KIND));
   }
 
@@ -71,7 +71,7 @@ public sealed interface Suspended extends Entity {
   record OfRegion(RegionId region) implements Suspended {
     public static final String PREFIX = KIND + Region.KIND;
 
-    public static boolean isSet(ClusterState state, RegionId region) {
+    public static boolean isSet(Entities state, RegionId region) {
       return state.find(PREFIX + region).isPresent();
     }
 

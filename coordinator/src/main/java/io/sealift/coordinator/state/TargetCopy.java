@@ -69,7 +69,7 @@ public record TargetCopy(
   }
 
   /** Returns the source's region or the hub, while the target needs blocks from it. */
-  public Optional<RegionId> fetchesFrom(ClusterState cluster) {
+  public Optional<RegionId> fetchesFrom(Entities cluster) {
     return snapshots.stream()
         .filter(disk -> needsLink())
         .findFirst()
@@ -79,7 +79,7 @@ public record TargetCopy(
   }
 
   /** Returns the digest of the target's image, unless that has failed or was deleted. */
-  public Optional<ImageDigest> digest(ClusterState cluster) {
+  public Optional<ImageDigest> digest(Entities cluster) {
     return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
@@ -117,7 +117,7 @@ public record TargetCopy(
   }
 
   /** Empty for the copy of a snapshot, and after the image was deleted. */
-  public Optional<Image> image(ClusterState cluster) {
+  public Optional<Image> image(Entities cluster) {
     return imageId.flatMap(cluster::image);
   }
 }

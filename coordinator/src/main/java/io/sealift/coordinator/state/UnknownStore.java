@@ -11,7 +11,7 @@ import io.sealift.model.RegionId;
 public record UnknownStore(RegionId region) implements Entity {
   public static final String KIND = "unknown-store/";
 
-  public static boolean isIn(ClusterState state, RegionId region) {
+  public static boolean isIn(Entities state, RegionId region) {
     return state.find(UnknownStore.class, KIND + region).isPresent();
   }
 

@@ -22,7 +22,7 @@ public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) im
     keys = keys.stream().distinct().limit(MAX_KEYS).toList();
   }
 
-  public static UnreadSnapshots of(ClusterState state, RegionId region) {
+  public static UnreadSnapshots of(Entities state, RegionId region) {
     return state
         .find(UnreadSnapshots.class, KIND + region)
         .orElseGet(() -> new UnreadSnapshots(region, List.of(), false));

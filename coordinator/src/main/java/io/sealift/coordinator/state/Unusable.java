@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public record Unusable(ImageStatus status, String reason) {
   /** Returns empty for an image that can be used, or is not finished. */
-  public static Optional<Unusable> of(ClusterState state, Image image) {
+  public static Optional<Unusable> of(Entities state, Image image) {
     return switch (image.status()) {
       case AVAILABLE -> ofRegion(state, image.region()).or(() -> ofKey(state, image));
       case DAMAGED ->
@@ -28,7 +28,7 @@ public record Unusable(ImageStatus status, String reason) {
   }
 
   /** Returns empty for a snapshot that can be used, or is not finished. */
-  public static Optional<Unusable> of(ClusterState state, Snapshot snapshot) {
+  public static Optional<Unusable> of(Entities state, Snapshot snapshot) {
     return switch (snapshot.status()) {
       case CREATING -> Optional.empty();
       case AVAILABLE -> ofAccess(state, snapshot);
@@ -38,7 +38,7 @@ public record Unusable(ImageStatus status, String reason) {
   }
 
   /** Returns why agents cannot open the snapshot now, even if its files are intact. */
-  public static Optional<Unusable> ofAccess(ClusterState state, Snapshot snapshot) {
+  public static Optional<Unusable> ofAccess(Entities state, Snapshot snapshot) {
     return ofRegion(state, snapshot.region())
         .or(() -> ofKey(state, snapshot.keyReference(), Stream.of(snapshot)));
   }
@@ -47,7 +47,7 @@ public record Unusable(ImageStatus status, String reason) {
    * After a restore, a repaired copy of the snapshot may be in the store. Its manifest can be read
    * only when the key is usable again.
    */
-  private static Unusable lost(ClusterState state, RegionId region, KeyReference key) {
+  private static Unusable lost(Entities state, RegionId region, KeyReference key) {
     return new Unusable(
         ImageStatus.LOST,
         UnreadSnapshots.of(state, region).need(key)
@@ -61,7 +61,7 @@ public record Unusable(ImageStatus status, String reason) {
         ImageStatus.DAMAGED, damage.map(Snapshot.Damage::reason).orElse("a disk is damaged"));
   }
 
-  public static Optional<Unusable> ofRegion(ClusterState state, RegionId region) {
+  public static Optional<Unusable> ofRegion(Entities state, RegionId region) {
     if (RegionStore.isMissing(state, region)) {
       return Optional.of(
           new Unusable(
@@ -74,12 +74,12 @@ public record Unusable(ImageStatus status, String reason) {
         : Optional.empty();
   }
 
-  public static Optional<Unusable> ofKey(ClusterState state, Image image) {
+  public static Optional<Unusable> ofKey(Entities state, Image image) {
     return ofKey(state, image.keyReference(), image.disks(state));
   }
 
   private static Optional<Unusable> ofKey(
-      ClusterState state, KeyReference reference, Stream<Snapshot> disks) {
+      Entities state, KeyReference reference, Stream<Snapshot> disks) {
     Optional<RegionKey> known = reference.isCustomerKey() ? state.key(reference) : Optional.empty();
     if (known.isEmpty()) {
       return Optional.empty();
@@ -101,7 +101,7 @@ public record Unusable(ImageStatus status, String reason) {
   }
 
   /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */
-  public static boolean lacksKey(ClusterState state, Snapshot snapshot) {
+  public static boolean lacksKey(Entities state, Snapshot snapshot) {
     return snapshot
         .prepared()
         .map(PreparedSnapshot::wrappedKey)

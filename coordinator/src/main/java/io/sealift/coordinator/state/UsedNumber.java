@@ -13,7 +13,7 @@ public record UsedNumber(NameId id, int number) implements Entity {
   }
 
   /** Returns 0 if no site has proved a number. */
-  public static int of(ClusterState state, NameId id) {
+  public static int of(Entities state, NameId id) {
     return state.find(UsedNumber.class, KIND + id).map(UsedNumber::number).orElse(0);
   }
 }

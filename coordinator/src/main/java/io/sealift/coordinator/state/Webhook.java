@@ -42,7 +42,7 @@ public record Webhook(
     TEST
   }
 
-  public static List<Webhook> all(ClusterState state) {
+  public static List<Webhook> all(Entities state) {
     return List.copyOf(state.all(Webhook.class, KIND));
   }
 
@@ -51,7 +51,7 @@ public record Webhook(
    * down. A backup may hold URLs that were removed later, so a restore needs its confirmation. But
    * a loss of state is reported, because it is unexpected, and the URLs were in use until then.
    */
-  public static List<Webhook> servedBy(ClusterState state, String coordinatorId) {
+  public static List<Webhook> servedBy(Entities state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
     boolean sends =
         owner.equals(Optional.of(coordinatorId))
@@ -59,7 +59,7 @@ public record Webhook(
     return sends ? all(state) : List.of();
   }
 
-  public static Webhook require(ClusterState state, String id) {
+  public static Webhook require(Entities state, String id) {
     return state
         .find(Webhook.class, KIND + id)
         .orElseThrow(() -> RefusedException.notFound("webhookId", "there is no " + id));

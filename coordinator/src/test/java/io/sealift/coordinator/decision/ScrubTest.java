@@ -84,7 +84,7 @@ class ScrubTest {
     world.pass(Duration.ofSeconds(1));
 
     assertThat(finishPass()).extracting(SnapshotCheck::snapshotId).isEqualTo(all);
-    assertThat(scrub().dueAt(cluster.state)).contains(cluster.now.plus(MONTH));
+    assertThat(cluster.state.health().dueAt(scrub())).contains(cluster.now.plus(MONTH));
     assertThat(cluster.state.all(Operation.class, Operation.KIND)).isEmpty();
   }
 

@@ -14,9 +14,9 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.rules.ImageReference;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
@@ -361,7 +361,7 @@ class VersionsTest {
 
     assertThat(web.copied("web", FakeRegions.to(SOUTH, Optional.of(true), prod)).keyReference())
         .isEqualTo(KeyReference.of(key));
-    assertThat(KeyAlias.nameOf(cluster.state, KeyReference.of(key))).isEqualTo("prod");
+    assertThat(KeyDisplayNames.nameOf(cluster.state, KeyReference.of(key))).isEqualTo("prod");
     assertThat(
             web.refusal(
                 new Command.SubmitCopy(

@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyBudget;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
@@ -103,7 +103,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
           .remedy(
               "to change that, first run",
               "key cancel-deletion",
-              KeyAlias.arguments(state, key.keyId(), key.region()).toArray());
+              KeyDisplayNames.arguments(state, key.keyId(), key.region()).toArray());
     }
   }
 
@@ -146,7 +146,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
           "keyId",
           "key %s is %s"
               .formatted(
-                  KeyAlias.nameOf(state, key.description().keyId()),
+                  KeyDisplayNames.nameOf(state, key.description().keyId()),
                   key.description().state().words()));
     }
     if (key.missingVersions().contains(1)
@@ -176,13 +176,13 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   private void requireRoom(KeyDescription key) {
     if (key.state() != KeyState.ENABLED) {
       throw RefusedException.conflict(
-          "keyId", "key %s is not enabled".formatted(KeyAlias.nameOf(state, key.keyId())));
+          "keyId", "key %s is not enabled".formatted(KeyDisplayNames.nameOf(state, key.keyId())));
     }
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw RefusedException.forbidden(
           "keyId",
           "key %s has %d versions, which is the maximum"
-              .formatted(KeyAlias.nameOf(state, key.keyId()), key.version()));
+              .formatted(KeyDisplayNames.nameOf(state, key.keyId()), key.version()));
     }
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.ReadableTime;
@@ -85,7 +85,8 @@ public record KeyComparison(Changes changes) {
                       ReadableTime.utc(after.deletionAt().get()),
                       KeyCommands.LEAST_DELETION_DAYS,
                       String.join(
-                          " ", KeyAlias.arguments(changes.state(), key.keyId(), key.region()))));
+                          " ",
+                          KeyDisplayNames.arguments(changes.state(), key.keyId(), key.region()))));
     }
     return told;
   }

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -55,7 +55,7 @@ public record KeyReports(DecisionContext context) implements Decider {
                     operation.succeeded(
                         "key %s, version %d, is %s%s"
                             .formatted(
-                                KeyAlias.nameOf(state(), KeyReference.of(key.keyId())),
+                                KeyDisplayNames.nameOf(state(), KeyReference.of(key.keyId())),
                                 key.version(),
                                 key.state().words(),
                                 ended),
@@ -144,7 +144,8 @@ public record KeyReports(DecisionContext context) implements Decider {
                             .formatted(
                                 ReadableTime.utc(at),
                                 String.join(
-                                    " ", KeyAlias.arguments(state(), key.keyId(), key.region()))))
+                                    " ",
+                                    KeyDisplayNames.arguments(state(), key.keyId(), key.region()))))
                 .orElse("until the key is enabled"));
   }
 }

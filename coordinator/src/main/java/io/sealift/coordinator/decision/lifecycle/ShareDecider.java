@@ -36,7 +36,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
     }
     Optional<VersionId> version = reference.named(command.image());
     Subject subject = version.map(Subject::of).orElse(Subject.of(named.id()));
-    List<Image> images = subject.images(state()).flatMap(id -> state().image(id).stream()).toList();
+    List<Image> images =
+        state().names().coveredBy(subject).flatMap(id -> state().image(id).stream()).toList();
     // A name takes the shares of its versions along, and both take those of their images.
     command.remove().forEach(name -> remove(subject, name));
     images.forEach(image -> changeImage(image, List.of(), command.remove()));
@@ -107,7 +108,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
    */
   void endUnused(NameId nameId) {
     Share.withSuspended(state(), Subject.of(nameId)).stream()
-        .filter(share -> share.subject().images(state()).findAny().isEmpty())
+        .filter(share -> state().names().coveredBy(share.subject()).findAny().isEmpty())
         .forEach(this::end);
   }
 

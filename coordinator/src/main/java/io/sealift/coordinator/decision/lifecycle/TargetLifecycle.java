@@ -154,7 +154,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       Snapshot made = state().snapshot(id).orElseThrow();
       // A source that has now sent the right bytes is trusted again.
       made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
-      Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
+      state().references().replacedBy(made).ifPresent(broken -> swap(broken, made));
     }
     evaluateJob(target.jobId());
   }
@@ -273,7 +273,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
 
   /** Counts the segments' traffic only now, so that it costs one record for each disk. */
   private void removeSegments(SnapshotId snapshotId) {
-    long received = RegionTraffic.uncounted(state(), snapshotId);
+    long received = state().segments().uncountedTraffic(snapshotId);
     if (received > 0) {
       RegionId region = state().snapshot(snapshotId).orElseThrow().region();
       changes().put(RegionTraffic.of(state(), region).plus(received, now()));

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
@@ -80,7 +80,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
           references.copiesOf(image.imageId()), deleted.flatMap(references::copiesOf));
     }
     if (weakened instanceof Share share) {
-      return share.subject().images(state).flatMap(references::copiesOf);
+      return state.names().coveredBy(share.subject()).flatMap(references::copiesOf);
     }
     if (weakened instanceof RegionKey key) {
       return references.targetsOf(KeyReference.of(key.description().keyId()));
@@ -154,7 +154,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
                     key.failure().orElseThrow(),
                     "key %s is %s"
                         .formatted(
-                            isOwn ? KeyAlias.nameOf(state, reference) : reference.value(),
+                            isOwn ? KeyDisplayNames.nameOf(state, reference) : reference.value(),
                             key.words())));
   }
 

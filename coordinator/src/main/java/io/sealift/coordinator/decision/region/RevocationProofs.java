@@ -108,7 +108,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
   private Optional<String> unshare(NameId name, String id) {
     Share.Subject whole = Share.Subject.of(name);
     Optional<Share> share =
-        Stream.concat(Stream.of(whole), whole.images(state()).map(Share.Subject::of))
+        Stream.concat(Stream.of(whole), state().names().coveredBy(whole).map(Share.Subject::of))
             .flatMap(subject -> Share.withSuspended(state(), subject).stream())
             .filter(each -> each.id().equals(id))
             .findAny();

@@ -52,12 +52,12 @@ public record Scrubs(DecisionContext context) implements Decider {
 
   public void advance(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
-    if (scrub.hasStep(state())) {
+    if (state().work().hasStep(scrub)) {
       return;
     }
     if (scrub.pass().isPresent()) {
       step(scrub, scrub.pass().get());
-    } else if (scrub.dueAt(state()).filter(due -> isDue(scrub, due)).isPresent()) {
+    } else if (state().health().dueAt(scrub).filter(due -> isDue(scrub, due)).isPresent()) {
       startNow(region);
       advance(region);
     }

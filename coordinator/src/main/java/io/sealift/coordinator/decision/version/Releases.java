@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision.version;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.HeldName;
@@ -28,7 +29,7 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   private static final String FIELD = "imageId";
 
   private List<RegionId> required() {
-    return named.rule().map(rule -> rule.awaited(state())).orElse(List.of());
+    return named.rule().map(rule -> AwaitedRegions.of(state(), rule)).orElse(List.of());
   }
 
   private int latest() {

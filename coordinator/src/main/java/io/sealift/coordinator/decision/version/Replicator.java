@@ -5,6 +5,8 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.TargetSources;
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Present;
@@ -15,7 +17,6 @@ import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
@@ -89,7 +90,7 @@ public record Replicator(DecisionContext context) implements Decider {
 
   /** Ends a wait on time, because the journal's reading of the clock can be minutes old. */
   private void noteLongAbsences(ReplicationRule rule) {
-    rule.awaited(state()).stream()
+    AwaitedRegions.of(state(), rule).stream()
         .flatMap(region -> RegionAbsence.onRouteTo(state(), region))
         .map(absence -> absence.notedAt(engineTime()))
         .filter(absence -> absence.notedSeconds() >= rule.maxWaitSeconds().orElse(Long.MAX_VALUE))
@@ -126,7 +127,7 @@ public record Replicator(DecisionContext context) implements Decider {
       boolean isNeeded =
           wanted.contains(image.version())
               || KeptVersions.advancesRegion(copies.named(), image)
-              || !Hold.needing(state(), image).isEmpty();
+              || !HoldRules.needing(state(), image).isEmpty();
       if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
         lifecycle().cancel(target);

@@ -1,8 +1,12 @@
 package io.sealift.coordinator.state.index;
 
+import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class AccessKeyIndex {
   private final Map<String, AccountId> owners = new HashMap<>();
   private final Set<AccountId> producing = new HashSet<>();
+  private final Entities state;
+
+  AccessKeyIndex(Entities state) {
+    this.state = state;
+  }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Account account) {
@@ -36,5 +45,17 @@ public final class AccessKeyIndex {
   /** The accounts with the key of a Kafka producer. Do not keep the set after the read. */
   public Set<AccountId> withProducers() {
     return Collections.unmodifiableSet(producing);
+  }
+
+  /**
+   * Whether the journal should record this use. It also does if the recorded time is far in the
+   * future, because that came from a wrong clock.
+   */
+  public boolean isNewUse(String accessKeyId, Instant at) {
+    return ownerOf(accessKeyId).isPresent()
+        && AccessKeyUse.last(state, accessKeyId)
+            .filter(
+                known -> Duration.between(known, at).abs().compareTo(AccessKeyUse.PRECISION) < 0)
+            .isEmpty();
   }
 }

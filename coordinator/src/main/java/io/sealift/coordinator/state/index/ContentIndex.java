@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
@@ -43,10 +43,10 @@ public final class ContentIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<Record, Set<Entry>> groups = new HashMap<>();
 
-  ContentIndex(ClusterState state) {
+  ContentIndex(Entities state) {
     this.state = state;
   }
 

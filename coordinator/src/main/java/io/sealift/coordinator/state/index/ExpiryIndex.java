@@ -1,9 +1,9 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.AcceptedRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Stack;
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the oldest first.
  */
 public final class ExpiryIndex {
-  private final ClusterState state;
+  private final Entities state;
+  private final StackIndex stackIndex;
   private final NavigableSet<Timed<String>> outcomes = new TreeSet<>();
   private final NavigableSet<Timed<String>> requests = new TreeSet<>();
   private final SortedChunks<Timed<String>> ended = new SortedChunks<>(Timed::compareTo);
@@ -30,8 +31,9 @@ public final class ExpiryIndex {
   /** The request tokens of running jobs, which do not expire. */
   private final NavigableSet<Timed<String>> heldRequests = new TreeSet<>();
 
-  ExpiryIndex(ClusterState state) {
+  ExpiryIndex(Entities state, StackIndex stackIndex) {
     this.state = state;
+    this.stackIndex = stackIndex;
   }
 
   void changed(String key, @Nullable Entity before, @Nullable Entity after) {
@@ -53,7 +55,7 @@ public final class ExpiryIndex {
       keep(stack.jobId());
     }
     if ((after == null ? before : after) instanceof CopyJob job) {
-      if (state.stacks().has(job.jobId())) {
+      if (stackIndex.has(job.jobId())) {
         keep(job.jobId());
       }
       if (isRunning(before) != isRunning(after)) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.model.RegionId;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Derived index: the snapshots of each region that wait for their deletion from its store. */
 public final class GarbageIndex {
-  private final ClusterState state;
+  private final Entities state;
   private final Map<RegionId, NavigableSet<SnapshotId>> waiting = new HashMap<>();
   private final Set<SnapshotId> handedOut = new HashSet<>();
   private final Map<RegionId, Integer> counts = new HashMap<>();
 
-  GarbageIndex(ClusterState state) {
+  GarbageIndex(Entities state) {
     this.state = state;
   }
 

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
@@ -8,6 +8,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,13 +35,13 @@ public final class HealthIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<RegionId, SortedChunks<Snapshot>> scrubbed = new HashMap<>();
   private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
 
   private final Map<Content, Set<SnapshotId>> copies = new HashMap<>();
 
-  HealthIndex(ClusterState state) {
+  HealthIndex(Entities state) {
     this.state = state;
   }
 
@@ -114,5 +115,19 @@ public final class HealthIndex {
         .filter(id -> !id.equals(snapshot.snapshotId()))
         .flatMap(id -> state.snapshot(id).stream())
         .filter(other -> other.status() == status);
+  }
+
+  /**
+   * Returns when the running or the next pass is due. Empty if the scrub is off, or the region is
+   * empty.
+   */
+  public Optional<Instant> dueAt(Scrub scrub) {
+    return oldest(scrub.region())
+        .filter(oldest -> scrub.everySeconds() > 0)
+        .map(Snapshot::createdAt)
+        .map(
+            created ->
+                scrub.last().map(Scrub.Ended::startedAt).filter(created::isBefore).orElse(created))
+        .map(since -> since.plusSeconds(scrub.everySeconds()));
   }
 }

@@ -1,12 +1,11 @@
 package io.sealift.coordinator.state.index;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
@@ -83,7 +82,9 @@ public final class ImageIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
+  private final NameIndex nameIndex;
+  private final ShareIndex shareIndex;
   private final Map<RegionId, Map<Shelf, SortedChunks<Image>>> regions = new TreeMap<>();
   private final Map<Named, Set<ImageId>> named = new HashMap<>();
   private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
@@ -92,8 +93,10 @@ public final class ImageIndex {
   /** The shelves of the images with an unusable key or a withdrawn version. */
   private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
 
-  ImageIndex(ClusterState state) {
+  ImageIndex(Entities state, ShareIndex shareIndex, NameIndex nameIndex) {
     this.state = state;
+    this.shareIndex = shareIndex;
+    this.nameIndex = nameIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -106,7 +109,7 @@ public final class ImageIndex {
       reshelve(madeOf(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
-      reshelve(new NamedVersions(state, id.nameId()).images(id).map(Image::imageId).toList());
+      reshelve(nameIndex.images(id));
     }
     if (before instanceof Image image) {
       remove(image, ImageProfile.of(state, image.imageId()));
@@ -131,15 +134,15 @@ public final class ImageIndex {
   private void shareChanged(@Nullable Share before, @Nullable Share after) {
     Share share = after == null ? Objects.requireNonNull(before) : after;
     List<Image> covered =
-        share.subject().images(state).flatMap(id -> state.image(id).stream()).toList();
+        nameIndex.coveredBy(share.subject()).flatMap(id -> state.image(id).stream()).toList();
     covered.forEach(image -> remove(image, ImageProfile.of(state, image.imageId())));
-    state.shares().changed(before, after);
+    shareIndex.changed(before, after);
     covered.forEach(image -> add(image, ImageProfile.of(state, image.imageId())));
   }
 
   /** A share takes effect only when the image is finished. */
   private List<Share> sharesInEffect(Image image) {
-    return image.isFinished() ? state.shares().of(image) : List.of();
+    return image.isFinished() ? shareIndex.of(image) : List.of();
   }
 
   private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {

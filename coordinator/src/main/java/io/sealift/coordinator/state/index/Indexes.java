@@ -1,12 +1,12 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All indexes of one {@link ClusterState}. The state keeps this object to itself, so no other code
- * can change an index. Not thread-safe.
+ * All indexes of one cluster state. The state keeps this object to itself, so no other code can
+ * change an index. Not thread-safe.
  */
 public record Indexes(
     SegmentIndex segments,
@@ -33,28 +33,35 @@ public record Indexes(
     StateCounts counts) {
 
   /** Returns empty indexes that read their entities from this state. */
-  public static Indexes of(ClusterState state) {
+  public static Indexes of(Entities state) {
+    SegmentIndex segments = new SegmentIndex(state);
+    WorkIndex work = new WorkIndex(state, segments);
+    TaskIndex tasks = new TaskIndex(state);
+    StackIndex stacks = new StackIndex(state);
+    ShareIndex shares = new ShareIndex();
+    NameIndex names = new NameIndex();
+    ImageIndex images = new ImageIndex(state, shares, names);
     return new Indexes(
-        new SegmentIndex(state),
-        new UsageIndex(state),
-        new AccessKeyIndex(),
-        new WorkIndex(state),
+        segments,
+        new UsageIndex(state, segments),
+        new AccessKeyIndex(state),
+        work,
         new QueueIndex(state),
-        new TaskIndex(state),
-        new SegmentQueue(state),
-        new VerificationQueue(state),
+        tasks,
+        new SegmentQueue(state, work, tasks),
+        new VerificationQueue(state, work),
         new GarbageIndex(state),
-        new ExpiryIndex(state),
-        new StackIndex(state),
+        new ExpiryIndex(state, stacks),
+        stacks,
         new ChangedRegions(),
         new ReferenceIndex(state),
         new SnapshotIndex(state),
-        new ShareIndex(),
-        new ImageIndex(state),
+        shares,
+        images,
         new HealthIndex(state),
         new ContentIndex(state),
-        new ProtectionIndex(state),
-        new NameIndex(),
+        new ProtectionIndex(state, images),
+        names,
         new JobIndex(),
         new StateCounts());
   }

@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
@@ -120,5 +121,17 @@ public final class NameIndex {
     Set<NameId> taken = changed;
     changed = new LinkedHashSet<>();
     return taken;
+  }
+
+  /** Returns the images that a share's subject covers now. */
+  public Stream<ImageId> coveredBy(Share.Subject subject) {
+    if (subject.nameId().isEmpty()) {
+      return subject.imageId().stream();
+    }
+    return subject
+        .number()
+        .map(Stream::of)
+        .orElseGet(() -> numbers(subject.nameId().get()))
+        .flatMap(each -> images(subject.nameId().get().version(each)).stream());
   }
 }

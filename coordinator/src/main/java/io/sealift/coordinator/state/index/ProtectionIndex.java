@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -22,14 +22,16 @@ import org.jspecify.annotations.Nullable;
  * Vault. It keeps only the ids of protected images, so regions without Vault cost no memory.
  */
 public final class ProtectionIndex {
-  private final ClusterState state;
+  private final Entities state;
+  private final ImageIndex imageIndex;
   private final Map<RegionId, Long> snapshotsUnderVault = new HashMap<>();
   private final Set<ImageId> underVault = new HashSet<>();
   private final Map<RegionId, Map<AccountId, Long>> images = new HashMap<>();
   private final Map<RegionId, Map<AccountId, Long>> snapshots = new HashMap<>();
 
-  ProtectionIndex(ClusterState state) {
+  ProtectionIndex(Entities state, ImageIndex imageIndex) {
     this.state = state;
+    this.imageIndex = imageIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -49,7 +51,7 @@ public final class ProtectionIndex {
     if (needsVault(snapshot)) {
       snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
       // A replay may read an image before its snapshots, so the images are checked again here.
-      for (ImageId id : state.images().madeOf(snapshot.snapshotId())) {
+      for (ImageId id : imageIndex.madeOf(snapshot.snapshotId())) {
         state
             .image(id)
             .ifPresent(
@@ -109,7 +111,7 @@ public final class ProtectionIndex {
   public List<Image> someUnprotected(RegionId region, Predicate<AccountId> owners, int most) {
     long wanted = Math.min(most, unprotectedImages(region, owners));
     return Stream.of(ImageStatus.values())
-        .flatMap(status -> state.images().ownedBy(owners, region, status).stream())
+        .flatMap(status -> imageIndex.ownedBy(owners, region, status).stream())
         .filter(image -> isStored(image) && !underVault.contains(image.imageId()))
         .limit(wanted)
         .toList();

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -54,7 +54,7 @@ public final class QueueIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<TargetId, Queued> queued = new HashMap<>();
   private final Map<Place, TreeSet<Queued>> copies = new HashMap<>();
   private final TreeSet<Queued> imports = new TreeSet<>();
@@ -63,7 +63,7 @@ public final class QueueIndex {
   /** The places with waiting copies, by their number of running targets. */
   private final TreeMap<Integer, TreeSet<Place>> byRunning = new TreeMap<>();
 
-  QueueIndex(ClusterState state) {
+  QueueIndex(Entities state) {
     this.state = state;
   }
 

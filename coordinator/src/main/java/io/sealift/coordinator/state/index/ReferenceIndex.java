@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
@@ -58,7 +58,7 @@ public final class ReferenceIndex {
 
   private record Aliased(KeyId key) {}
 
-  private final ClusterState state;
+  private final Entities state;
 
   /** The keys of the entities that have each reference. */
   private final Map<Object, Set<String>> referrers = new HashMap<>();
@@ -69,7 +69,7 @@ public final class ReferenceIndex {
    */
   private final Map<SnapshotId, Optional<Group>> snapshotGroups = new HashMap<>();
 
-  ReferenceIndex(ClusterState state) {
+  ReferenceIndex(Entities state) {
     this.state = state;
   }
 
@@ -278,5 +278,10 @@ public final class ReferenceIndex {
 
   public List<KeyAlias> aliasesOf(KeyId key) {
     return referring(KeyAlias.class, new Aliased(key)).toList();
+  }
+
+  /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */
+  public Optional<Snapshot> replacedBy(Snapshot unfinished) {
+    return repairBy(unfinished.jobId()).flatMap(repair -> state.snapshot(repair.snapshotId()));
   }
 }

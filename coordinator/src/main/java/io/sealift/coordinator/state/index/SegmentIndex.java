@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -10,6 +10,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -29,10 +30,10 @@ public final class SegmentIndex {
     long transferredBytes;
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<SnapshotId, Sealed> snapshots = new HashMap<>();
 
-  SegmentIndex(ClusterState state) {
+  SegmentIndex(Entities state) {
     this.state = state;
   }
 
@@ -126,5 +127,16 @@ public final class SegmentIndex {
    */
   private Optional<CommittedSnapshot> committed(SnapshotId snapshotId) {
     return state.snapshot(snapshotId).flatMap(Snapshot::committed);
+  }
+
+  /**
+   * The bytes of a running copy. They are added to its region's traffic when it ends, also by a
+   * failure. An import has none.
+   */
+  public long uncountedTraffic(SnapshotId snapshotId) {
+    boolean isRunningCopy =
+        !of(snapshotId).isEmpty()
+            && state.snapshot(snapshotId).flatMap(Snapshot::source).isPresent();
+    return isRunningCopy ? transferredBytes(List.of(snapshotId)) : 0;
   }
 }

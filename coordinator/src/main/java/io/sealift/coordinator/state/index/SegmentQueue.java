@@ -1,10 +1,11 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -158,7 +159,9 @@ public final class SegmentQueue {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
+  private final TaskIndex taskIndex;
+  private final WorkIndex workIndex;
   private final Map<TargetId, Creating> creating = new HashMap<>();
   private final TreeMap<RegionId, Region> regions = new TreeMap<>();
 
@@ -168,8 +171,10 @@ public final class SegmentQueue {
    */
   private final Set<TargetId> changed = new TreeSet<>();
 
-  SegmentQueue(ClusterState state) {
+  SegmentQueue(Entities state, WorkIndex workIndex, TaskIndex taskIndex) {
     this.state = state;
+    this.workIndex = workIndex;
+    this.taskIndex = taskIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -207,11 +212,11 @@ public final class SegmentQueue {
     for (TargetId id : changed) {
       TargetCopy target = state.target(id).orElseThrow();
       CopyJob job = state.job(id.jobId()).orElseThrow();
-      int tasks = state.work().tasksOf(id).size();
+      int tasks = workIndex.tasksOf(id).size();
       Optional<RateLimit> limit = job.maxBytesPerSecond().map(RateLimit::new);
       boolean isQueued =
           !target.imported()
-              && state.tasks().blocked(id) < SEVERAL
+              && taskIndex.blocked(id) < SEVERAL
               && limit.filter(rate -> tasks >= rate.segmentsAtOnce()).isEmpty();
       replace(
           id,
@@ -236,7 +241,7 @@ public final class SegmentQueue {
     @Nullable Region queue = regions.get(region);
     while (queue != null) {
       Optional<TargetId> next = queue.next(mostLimited, besideSlots);
-      if (next.isEmpty() || !state.work().pending(next.get()).isEmpty()) {
+      if (next.isEmpty() || !workIndex.pending(next.get()).isEmpty()) {
         return next;
       }
       // The target is queued again when one of its tasks changes.
@@ -258,5 +263,22 @@ public final class SegmentQueue {
     return queue == null
         ? Collections.emptyNavigableSet()
         : Collections.unmodifiableNavigableSet(queue.limitedJobs);
+  }
+
+  /**
+   * Whether another segment may be published. Segments of jobs with their own rate limit may leave
+   * most of the region's rate unused.
+   *
+   * @param places how many slow segments the agents can run, and still take other tasks
+   */
+  public boolean hasRoom(RegionRate limit, int places) {
+    int published = workIndex.dispatchedSegments(limit.region());
+    return limit
+        .bytesPerSecond()
+        .map(
+            rate ->
+                published < Math.min(places, rate / RateLimit.LOWEST.bytesPerSecond())
+                    && published - limitedTasks(limit.region()) < limit.segmentsAtOnce())
+        .orElse(true);
   }
 }

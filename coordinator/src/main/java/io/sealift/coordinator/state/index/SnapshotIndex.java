@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
@@ -29,7 +29,7 @@ public final class SnapshotIndex {
 
   private static final Comparator<Snapshot> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<RegionId, Map<AccountId, SortedChunks<Snapshot>>> regions = new HashMap<>();
 
   /** The snapshots of each disk, by the snapshot that the disk was imported into. */
@@ -38,7 +38,7 @@ public final class SnapshotIndex {
   /** The snapshots of the images that were copied within their own region. */
   private final Set<SnapshotId> ofCopiedImages = new HashSet<>();
 
-  SnapshotIndex(ClusterState state) {
+  SnapshotIndex(Entities state) {
     this.state = state;
   }
 

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.AcceptedRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
@@ -26,14 +26,14 @@ public final class StackIndex {
   /** A stack with its entry in one of the two queues, if it has one. */
   private record Placed(Stack stack, Optional<Timed<CopyJobId>> entry) {}
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<CopyJobId, Placed> stacks = new HashMap<>();
   private final NavigableSet<Timed<CopyJobId>> deleted = new TreeSet<>();
 
   /** The stacks that must roll back, and then those with a deadline. */
   private final NavigableSet<Timed<CopyJobId>> deadlines = new TreeSet<>();
 
-  StackIndex(ClusterState state) {
+  StackIndex(Entities state) {
     this.state = state;
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.model.TaskId;
@@ -30,7 +30,7 @@ public final class TaskIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final NavigableSet<Timed<TaskId>> published = new TreeSet<>();
   private final NavigableSet<Timed<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
@@ -38,7 +38,7 @@ public final class TaskIndex {
   /** For each outage without a published task, the task that tests next whether it is over. */
   private final NavigableSet<Timed<TaskId>> tests = new TreeSet<>();
 
-  TaskIndex(ClusterState state) {
+  TaskIndex(Entities state) {
     this.state = state;
   }
 

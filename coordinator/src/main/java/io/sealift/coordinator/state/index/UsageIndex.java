@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.SealedSegment;
@@ -23,11 +23,13 @@ public final class UsageIndex {
 
   private record Key(AccountId account, RegionId region) {}
 
-  private final ClusterState state;
+  private final Entities state;
+  private final SegmentIndex segmentIndex;
   private final Map<Key, Long> stored = new HashMap<>();
 
-  UsageIndex(ClusterState state) {
+  UsageIndex(Entities state, SegmentIndex segmentIndex) {
     this.state = state;
+    this.segmentIndex = segmentIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -37,7 +39,7 @@ public final class UsageIndex {
 
   private void count(@Nullable Entity entity, int sign) {
     if (entity instanceof Snapshot snapshot) {
-      add(snapshot, sign * state.segments().storedBytesOf(snapshot));
+      add(snapshot, sign * segmentIndex.storedBytesOf(snapshot));
     } else if (entity instanceof SealedSegment segment) {
       state
           .snapshot(segment.snapshotId())

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetId;
@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Derived index: each region's unfinished verifications, with and without a task. */
 public final class VerificationQueue {
-  private final ClusterState state;
+  private final Entities state;
+  private final WorkIndex workIndex;
 
   /** The verifications without a task. */
   private final Map<CopyJobId, Timed<TargetId>> queued = new HashMap<>();
@@ -26,8 +27,9 @@ public final class VerificationQueue {
   private final Map<RegionId, NavigableSet<Timed<TargetId>>> waiting = new HashMap<>();
   private final Map<RegionId, Set<TargetId>> working = new HashMap<>();
 
-  VerificationQueue(ClusterState state) {
+  VerificationQueue(Entities state, WorkIndex workIndex) {
     this.state = state;
+    this.workIndex = workIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -54,7 +56,7 @@ public final class VerificationQueue {
 
   private void add(Timed<TargetId> verification) {
     TargetId id = verification.id();
-    if (state.work().tasksOf(id).isEmpty()) {
+    if (workIndex.tasksOf(id).isEmpty()) {
       queued.put(id.jobId(), verification);
       waiting.computeIfAbsent(id.region(), region -> new TreeSet<>()).add(verification);
     } else {

@@ -1,10 +1,11 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.CopyTask.Segment;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -15,6 +16,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.SnapshotCheck;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,7 +45,8 @@ public final class WorkIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
+  private final SegmentIndex segmentIndex;
   private final TreeMap<TargetId, Open> open = new TreeMap<>();
   private final NavigableSet<TargetId> uploading = new TreeSet<>();
   private final Map<SnapshotId, TargetId> owners = new HashMap<>();
@@ -54,8 +57,9 @@ public final class WorkIndex {
   private final Map<RegionId, Set<TargetId>> rebuilds = new HashMap<>();
   private final Map<KeyId, TargetId> keyChanges = new HashMap<>();
 
-  WorkIndex(ClusterState state) {
+  WorkIndex(Entities state, SegmentIndex segmentIndex) {
     this.state = state;
+    this.segmentIndex = segmentIndex;
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
@@ -210,7 +214,7 @@ public final class WorkIndex {
                   source.segments().stream()
                       .mapToObj(segment -> new Segment(snapshotId, segment))
                       .filter(ref -> !tasksBySegment.containsKey(ref))
-                      .filter(ref -> !state.segments().of(snapshotId).containsKey(ref.segment()))
+                      .filter(ref -> !segmentIndex.of(snapshotId).containsKey(ref.segment()))
                       .forEach(refs::add));
     }
     return refs;
@@ -231,7 +235,7 @@ public final class WorkIndex {
    * @param reported how many bytes agents have reported for a task
    */
   public long bytesDone(TargetCopy target, ToLongFunction<TaskId> reported) {
-    long sum = state.segments().plainBytes(target.snapshots());
+    long sum = segmentIndex.plainBytes(target.snapshots());
     for (CopyTask task : tasksOf(target.id())) {
       long bytes = reported.applyAsLong(task.taskId());
       if (bytes > 0 && task.work() instanceof Segment segment) {
@@ -243,7 +247,7 @@ public final class WorkIndex {
 
   /** Returns the most plain bytes that the segment can add when it is finished. */
   public long openBytes(CopyTask.Segment work) {
-    return state.segments().of(work.snapshotId()).containsKey(work.segment())
+    return segmentIndex.of(work.snapshotId()).containsKey(work.segment())
         ? 0
         : state
             .snapshot(work.snapshotId())
@@ -279,5 +283,10 @@ public final class WorkIndex {
 
   public int dispatchedSegments(RegionId region) {
     return dispatchedSegments.getOrDefault(region, 0);
+  }
+
+  /** Whether the scrub has a task now. */
+  public boolean hasStep(Scrub scrub) {
+    return !tasksOf(new TargetId(SnapshotCheck.SCRUB, scrub.region())).isEmpty();
   }
 }

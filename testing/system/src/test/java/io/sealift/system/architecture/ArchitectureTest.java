@@ -88,7 +88,12 @@ class ArchitectureTest {
   @Test
   void onlyRareDecisionsVisitAllEntitiesOfAKind() {
     Set<String> scans =
-        Set.of("ClusterState.all", "ClusterState.entities", "WorkIndex.openTargets");
+        Set.of(
+            "Entities.all",
+            "Entities.entities",
+            "ClusterState.all",
+            "ClusterState.entities",
+            "WorkIndex.openTargets");
     assertThat(
             ALL.stream()
                 .filter(

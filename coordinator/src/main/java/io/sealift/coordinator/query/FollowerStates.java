@@ -1,0 +1,66 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.Version;
+import io.sealift.protocol.api.FollowApi.FollowerState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Compares the version that a host last reported with the versions of the image that it follows.
+ */
+public final class FollowerStates {
+  /** A host reports once an hour, and a large import may delay that. */
+  private static final Duration SILENCE = Duration.ofHours(3);
+
+  private FollowerStates() {}
+
+  /** A withdrawn version still counts at an absent site, which could otherwise hide it. */
+  public static FollowerState of(ClusterState state, Follower host) {
+    if (RegionAbsence.of(state, host.report().region()).isPresent()) {
+      return hasWithdrawn(state, host) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
+    }
+    return lastKnownState(state, host);
+  }
+
+  /** Returns the state from the host's last report, even if its site is absent now. */
+  public static FollowerState lastKnownState(ClusterState state, Follower host) {
+    Instant known = host.knownUntil(state);
+    if (host.report().hasTimer() && host.heardAt().plus(SILENCE).isBefore(known)) {
+      return FollowerState.SILENT;
+    }
+    if (hasWithdrawn(state, host)) {
+      return FollowerState.WITHDRAWN;
+    }
+    NamedVersions versions = new NamedVersions(state, host.nameId(), host.account());
+    Optional<Integer> has = host.report().version();
+    if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
+      return FollowerState.CURRENT;
+    }
+    // A host does not go back to the older version of a region that is behind.
+    boolean hasAllItCan =
+        has.flatMap(versions::find).isPresent()
+            && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)
+                <= has.get();
+    return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
+  }
+
+  /** Whether the host's template is of a withdrawn version, which may be deleted by now. */
+  public static boolean hasWithdrawn(ClusterState state, Follower host) {
+    return host.report()
+        .version()
+        .filter(
+            number ->
+                NameRecord.of(state, host.nameId()).hasWithdrawn(number)
+                    || new NamedVersions(state, host.nameId())
+                        .find(number)
+                        .filter(it -> it.has(Version.Status.WITHDRAWN))
+                        .isPresent())
+        .isPresent();
+  }
+}

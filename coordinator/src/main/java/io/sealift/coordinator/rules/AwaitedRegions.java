@@ -1,0 +1,54 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.model.RegionId;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which regions of a replication rule the release of a version waits for. */
+public final class AwaitedRegions {
+  private AwaitedRegions() {}
+
+  /** Returns the regions that must have a version before its release. */
+  public static List<RegionId> of(ClusterState state, ReplicationRule rule) {
+    return rule.required(state.regions()).stream()
+        .filter(region -> !leavesOut(state, rule, region))
+        .toList();
+  }
+
+  /**
+   * Whether the region, or one of its hubs, has never joined, or has been absent for longer than
+   * releases wait.
+   */
+  public static boolean leavesOut(ClusterState state, ReplicationRule rule, RegionId region) {
+    return unjoinedOnRouteTo(state, region).isPresent()
+        || RegionAbsence.onRouteTo(state, region)
+            .anyMatch(
+                absence -> absence.seconds(state) >= rule.maxWaitSeconds().orElse(Long.MAX_VALUE));
+  }
+
+  /**
+   * Returns the region, or one of its hubs, if it was added and has never had a machine. No host
+   * there can miss a version.
+   */
+  public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
+    return Region.of(state, region)
+        .filter(found -> found.status() == Region.Status.ADDED && found.replacedAt().isEmpty())
+        .filter(
+            any ->
+                RegionStore.of(state, region).isEmpty()
+                    && state.images().in(region).stream().noneMatch(Image::isFinished))
+        .map(Region::region)
+        .or(
+            () ->
+                RegionSettings.of(state, region)
+                    .via()
+                    .flatMap(hub -> unjoinedOnRouteTo(state, hub)));
+  }
+}
