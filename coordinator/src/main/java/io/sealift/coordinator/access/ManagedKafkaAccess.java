@@ -1,9 +1,9 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;

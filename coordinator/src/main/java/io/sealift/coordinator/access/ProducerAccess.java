@@ -1,7 +1,7 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.Principals;

@@ -5,7 +5,7 @@ import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.telemetry.Traces;

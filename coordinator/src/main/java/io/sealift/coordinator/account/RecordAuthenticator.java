@@ -2,7 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobApi;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
 import java.time.Duration;

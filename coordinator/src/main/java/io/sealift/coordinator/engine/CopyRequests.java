@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.RequestVerdict;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RequestToken;
 import io.sealift.protocol.api.Reason;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.protocol.message.JournalPosition;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.TraceParent;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;

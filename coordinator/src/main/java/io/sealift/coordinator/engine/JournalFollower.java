@@ -1,10 +1,10 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.RecordHandler;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.ListPage;
-import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.net.kafka.KafkaHealth;

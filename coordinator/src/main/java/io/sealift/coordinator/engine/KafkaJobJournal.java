@@ -1,9 +1,9 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.engine.JobJournal.Claimed;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.LoneConsumer;

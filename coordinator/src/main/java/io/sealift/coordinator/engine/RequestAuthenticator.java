@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.net.kafka.Topics;

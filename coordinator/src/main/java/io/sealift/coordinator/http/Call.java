@@ -4,7 +4,7 @@ import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.Right;
 import io.sealift.model.TraceParent;

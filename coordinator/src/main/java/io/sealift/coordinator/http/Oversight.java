@@ -1,10 +1,10 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.RefusedException;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.query.FollowerStates;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.FollowApi.FollowerState;

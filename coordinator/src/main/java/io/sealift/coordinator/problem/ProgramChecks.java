@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.release.ProgramRelease;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;

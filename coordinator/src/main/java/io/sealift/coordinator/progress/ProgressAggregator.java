@@ -1,10 +1,10 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AttemptId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;

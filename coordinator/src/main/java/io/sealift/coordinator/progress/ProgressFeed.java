@@ -1,6 +1,6 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AgeAwareHandler;
 import io.sealift.net.kafka.KafkaHealth;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import java.util.Optional;

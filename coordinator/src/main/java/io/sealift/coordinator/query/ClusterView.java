@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import java.util.Optional;
 import java.util.Set;

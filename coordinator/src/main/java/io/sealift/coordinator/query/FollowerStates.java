@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.FollowApi.FollowerState;
 import java.time.Duration;
 import java.time.Instant;

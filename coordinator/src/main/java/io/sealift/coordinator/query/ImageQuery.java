@@ -1,8 +1,8 @@
 package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.coordinator.state.index.MergedList;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobJson;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;

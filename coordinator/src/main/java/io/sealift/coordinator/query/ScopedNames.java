@@ -2,7 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.NameJson;

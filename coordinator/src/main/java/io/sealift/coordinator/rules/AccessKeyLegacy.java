@@ -1,11 +1,11 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Importer;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.RefusedException;

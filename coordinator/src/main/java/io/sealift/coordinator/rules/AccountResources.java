@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;

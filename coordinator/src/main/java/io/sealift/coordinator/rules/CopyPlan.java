@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;

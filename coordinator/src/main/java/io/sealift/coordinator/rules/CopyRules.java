@@ -2,10 +2,10 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;

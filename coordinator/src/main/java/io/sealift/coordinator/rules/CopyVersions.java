@@ -1,13 +1,13 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;

@@ -3,13 +3,13 @@ package io.sealift.coordinator.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;

@@ -2,13 +2,13 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;

@@ -2,10 +2,10 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;

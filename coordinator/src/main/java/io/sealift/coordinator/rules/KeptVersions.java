@@ -1,7 +1,6 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -9,6 +8,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.blocks.patch.Pages;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.OperationState;

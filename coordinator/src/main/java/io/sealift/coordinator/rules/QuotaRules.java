@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Reason;

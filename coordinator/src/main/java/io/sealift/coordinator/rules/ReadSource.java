@@ -1,6 +1,5 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
@@ -8,6 +7,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageStatus;

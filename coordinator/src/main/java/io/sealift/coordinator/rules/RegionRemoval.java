@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;

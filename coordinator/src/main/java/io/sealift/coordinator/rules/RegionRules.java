@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.RefusedException;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.ReplicationRule.Target;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.publisher.ImageStatement;

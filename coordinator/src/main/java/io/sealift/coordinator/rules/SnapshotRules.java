@@ -2,10 +2,10 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;

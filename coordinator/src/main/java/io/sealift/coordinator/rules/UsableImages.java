@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;

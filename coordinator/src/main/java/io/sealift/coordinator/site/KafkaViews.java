@@ -6,7 +6,7 @@ import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.SteadyClient;

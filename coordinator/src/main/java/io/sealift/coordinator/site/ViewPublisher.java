@@ -3,7 +3,7 @@ package io.sealift.coordinator.site;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.Principals;

@@ -7,10 +7,10 @@ import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;

@@ -3,9 +3,9 @@ package io.sealift.coordinator.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.BackupSigners;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;

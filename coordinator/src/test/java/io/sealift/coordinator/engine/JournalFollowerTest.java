@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;

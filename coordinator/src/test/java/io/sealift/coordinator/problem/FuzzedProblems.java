@@ -3,7 +3,7 @@ package io.sealift.coordinator.problem;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RegionJson;
 import java.time.Instant;

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.ArrayList;

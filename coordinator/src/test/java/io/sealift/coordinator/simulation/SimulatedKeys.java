@@ -1,8 +1,8 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;

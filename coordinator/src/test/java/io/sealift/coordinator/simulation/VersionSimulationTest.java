@@ -2,8 +2,8 @@ package io.sealift.coordinator.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.EnumSet;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.state.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.sealift.coordinator.state;
 
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RegionChange;
 import io.sealift.protocol.message.StrictJson;

@@ -4,11 +4,11 @@ import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.alibaba.ros;
 
 import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.JobState;
 import java.time.Instant;

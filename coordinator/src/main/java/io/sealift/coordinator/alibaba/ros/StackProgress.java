@@ -2,9 +2,9 @@ package io.sealift.coordinator.alibaba.ros;
 
 import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.progress.ProgressAggregator;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.RefusedException;

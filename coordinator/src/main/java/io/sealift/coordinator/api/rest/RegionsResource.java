@@ -7,7 +7,7 @@ import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;

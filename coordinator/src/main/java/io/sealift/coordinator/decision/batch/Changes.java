@@ -1,12 +1,12 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.Right;
 import io.sealift.model.TraceParent;

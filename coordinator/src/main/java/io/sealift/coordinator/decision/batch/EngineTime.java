@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.batch;
 
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;

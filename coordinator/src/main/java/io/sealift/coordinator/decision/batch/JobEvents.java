@@ -1,12 +1,10 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Share;
@@ -15,6 +13,8 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import java.util.LinkedHashSet;
 import java.util.List;

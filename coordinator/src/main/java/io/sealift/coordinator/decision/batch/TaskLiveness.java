@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.Timed;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;

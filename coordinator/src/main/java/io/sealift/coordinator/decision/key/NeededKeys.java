@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;

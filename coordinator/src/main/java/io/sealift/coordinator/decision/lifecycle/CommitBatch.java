@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import java.util.ArrayList;
 import java.util.List;

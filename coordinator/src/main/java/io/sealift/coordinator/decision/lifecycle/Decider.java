@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.JobEvents;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;

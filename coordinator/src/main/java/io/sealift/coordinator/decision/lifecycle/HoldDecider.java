@@ -6,7 +6,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageStatus;

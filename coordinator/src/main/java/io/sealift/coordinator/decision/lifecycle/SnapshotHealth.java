@@ -1,12 +1,12 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;

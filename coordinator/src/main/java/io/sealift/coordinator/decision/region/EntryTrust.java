@@ -2,10 +2,10 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.CatalogEntry;
-import io.sealift.coordinator.state.CatalogEntry.OfImage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.CatalogEntry.OfImage;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.Remedy;

@@ -2,9 +2,9 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -16,6 +15,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UsedNumber;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.OperationState;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;
 

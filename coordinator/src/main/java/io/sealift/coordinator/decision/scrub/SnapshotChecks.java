@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
@@ -11,6 +10,7 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;

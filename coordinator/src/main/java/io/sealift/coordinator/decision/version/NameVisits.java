@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.version;
 
 import io.sealift.coordinator.decision.batch.EngineTime;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.Timed;
 import java.time.Instant;
 import java.util.HashMap;

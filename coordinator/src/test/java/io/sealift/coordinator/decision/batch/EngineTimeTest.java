@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.batch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

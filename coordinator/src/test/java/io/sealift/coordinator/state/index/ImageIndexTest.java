@@ -3,7 +3,6 @@ package io.sealift.coordinator.state.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;

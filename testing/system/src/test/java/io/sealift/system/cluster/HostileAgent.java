@@ -13,7 +13,7 @@ import io.sealift.agent.envelope.SealedField;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.LocalKms;
-import io.sealift.coordinator.state.CatalogEntry;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureException;
 import io.sealift.model.KeyReference;

@@ -1,5 +1,8 @@
-package io.sealift.coordinator.state;
+package io.sealift.coordinator.state.cluster;
 
+import io.sealift.coordinator.state.Entities;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.index.AccessKeyIndex;
 import io.sealift.coordinator.state.index.ChangedRegions;
 import io.sealift.coordinator.state.index.ContentIndex;

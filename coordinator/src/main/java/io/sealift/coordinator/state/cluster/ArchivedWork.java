@@ -1,5 +1,11 @@
-package io.sealift.coordinator.state;
+package io.sealift.coordinator.state.cluster;
 
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.digest.ImageDigest;

@@ -1,6 +1,12 @@
-package io.sealift.coordinator.state;
+package io.sealift.coordinator.state.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;

@@ -1,6 +1,15 @@
-package io.sealift.coordinator.state;
+package io.sealift.coordinator.state.cluster;
 
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.DiskDigest;
