@@ -1,5 +1,6 @@
 /**
- * Assembles the coordinator's HTTP server. Requests and responses are defined in the subpackages.
+ * Assembles the coordinator's HTTP server. Requests and responses are defined in the subpackages
+ * and in {@code alibaba}. Both build on {@code http}.
  */
 @NullMarked
 package io.sealift.coordinator.api;

@@ -1,6 +1,6 @@
 /**
- * Request handling that all resources share: limits, signatures, strict JSON, errors and event
- * streams. Contains no resources.
+ * Request handling that the REST API and the Alibaba RPC interface build on: limits, signatures,
+ * strict JSON, errors and event streams. Contains no resources.
  */
 @NullMarked
 package io.sealift.coordinator.http;

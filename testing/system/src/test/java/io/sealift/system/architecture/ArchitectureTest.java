@@ -425,15 +425,13 @@ class ArchitectureTest {
 
   @Test
   void noPackagesFormACycle() {
-    holds(
-        slices()
-            .matching("io.sealift.(**)")
-            .should()
-            .beFreeOfCycles()
-            // The indexes are a part of the state. Their own folder is only for readers.
-            .ignoreDependency(
-                resideInAPackage("io.sealift.coordinator.state"),
-                resideInAPackage("io.sealift.coordinator.state.index")));
+    holds(slices().matching("io.sealift.(**)").should().beFreeOfCycles());
+  }
+
+  /** Counts each package together with its subpackages. */
+  @Test
+  void theTopLevelPackagesOfTheCoordinatorFormNoCycle() {
+    holds(slices().matching("io.sealift.coordinator.(*)..").should().beFreeOfCycles());
   }
 
   @Test
