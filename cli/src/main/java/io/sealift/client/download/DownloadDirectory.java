@@ -43,7 +43,9 @@ public final class DownloadDirectory {
     this.root = root;
   }
 
-  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. */
+  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. 
+ * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either
+ */
   public static DownloadDirectory inCache(Map<String, String> environment, Path fallback)
       throws CommandFailure {
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
@@ -60,7 +62,9 @@ public final class DownloadDirectory {
     }
   }
 
-  /** Opens the directory below one that other users may share, such as {@code /tmp}. */
+  /** Opens the directory below one that other users may share, such as {@code /tmp}. 
+ * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
+ */
   public static DownloadDirectory in(Path parent) throws CommandFailure {
     Path root =
         parent.resolve(

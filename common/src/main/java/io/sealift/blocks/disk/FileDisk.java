@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 /**
  * A raw disk in a file. Holes are not read at all, and blocks of zeros are read once. Of a block
  * with data, only the first bytes are read twice. If the disk is larger than its file, the rest is
- * zeros. Safe for use by as many threads as its file.
+ * zeros. Thread-safe if the file is.
  */
 public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implements Disk {
   private static final int PROBE_BYTES = 4 << 10;
@@ -18,7 +18,9 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
   public interface Bytes {
     long sizeBytes();
 
-    /** Fills a range of the array. Fails if the file has become too short. */
+    /** Fills a range of the array. 
+ * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has become too short
+ */
     void read(long position, byte[] into, int offset, int length) throws FailureException;
 
     /** Returns the first position from this one on that is not in a hole. */
@@ -89,7 +91,7 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
     Arrays.fill(into, held, length, (byte) 0);
   }
 
-  /** Leaves the file open for its owner. */
+  /** Does not close the file, because the caller owns it. */
   @Override
   public void close() {}
 }

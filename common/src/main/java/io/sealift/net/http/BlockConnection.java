@@ -39,7 +39,7 @@ public final class BlockConnection implements AutoCloseable {
   private static final Pattern CHUNK_SIZE = Pattern.compile("\\p{XDigit}{1,8}");
   private static final int MAX_LINE_CHARS = 10;
 
-  /** The JDK copies all bytes that a write is offered, also if the socket takes only a few. */
+  /** Limits one write, because the JDK copies the whole buffer even if the socket takes little. */
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
   /** How often arriving bytes extend the wait of one write: 15 minutes, at one message in 5 s. */
@@ -80,11 +80,18 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
+/** Connects to a block port.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
+ */
   public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     return open(Dialer.of(endpoint), timeouts, stop);
   }
 
+/** Connects to a block port.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code Connects to a block port through its dialer.
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
+ */
   public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     try {
@@ -129,15 +136,18 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /** Sends one or more {@linkplain #head heads} of requests. */
+  /** Sends one or more {@linkplain #head heads} of requests. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+ */
   public void send(String heads, StopSignal stop) throws FailureException {
     answered = false;
     write(stop, ascii(heads));
   }
 
   /**
-   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body.
-   */
+   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+ */
   public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
     ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
     while (bytes.remaining() > MAX_WRITE_BYTES) {
@@ -162,7 +172,7 @@ public final class BlockConnection implements AutoCloseable {
           since = System.nanoTime();
           continue;
         }
-        // A peer that keeps a low rate reads nothing for minutes, but it still sends messages.
+        // Incoming bytes extend the timeout: a rate-limited peer may read nothing for minutes, but still sends keep-alives.
         int now = channel.socket().getInputStream().available();
         if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
           unread = now;
@@ -176,7 +186,9 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Reads the head of the next response. The body of the one before must have been read. */
+  /** Reads the head of the next response. The body of the one before must have been read. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
+ */
   public ResponseHead readHead(StopSignal stop) throws FailureException {
     // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
     long since = System.nanoTime();
@@ -192,7 +204,7 @@ public final class BlockConnection implements AutoCloseable {
     return head.get();
   }
 
-  /** Fills the buffer from the response's body. Fails if the body ends first. */
+  /** Fills the buffer from the response's body. @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends early or stalls */
   public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
     int limit = target.limit();
     try {
@@ -221,7 +233,9 @@ public final class BlockConnection implements AutoCloseable {
     arrived.position(arrived.position() + count);
   }
 
-  /** Reads the end of a chunked body, so that the connection can carry another request. */
+  /** Reads the end of a chunked body, so that the connection can carry another request. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body does not end here
+ */
   public void endChunks(StopSignal stop) throws FailureException {
     if (bodyBytes > 0
         || !inChunk
@@ -269,12 +283,14 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Whether more bytes were taken from the socket than were read. Forbids a reuse. */
+  /** Whether received bytes are still buffered. The connection must then not be reused. */
   public boolean hasUnreadBytes() {
     return arrived.hasRemaining();
   }
 
-  /** Whether unread bytes have arrived, or the connection has ended. Never waits. */
+  /** Whether unread bytes have arrived, or the connection has ended. Never waits. 
+ * @throws FailureException with {@code SOURCE_UNREACHABLE} if the connection is broken
+ */
   public boolean hasInput() throws FailureException {
     // The line end after a chunk is no sign of another chunk.
     int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;

@@ -68,7 +68,9 @@ final class BackupChecks {
     return Optional.empty();
   }
 
-  /** A site's backup is its key ring, so it also needs the keys. */
+  /**
+   * Matches the site's findings with these codes or about its keys, as its backup is its key ring.
+   */
   private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
@@ -81,7 +83,10 @@ final class BackupChecks {
         .orElse(Causes.NONE);
   }
 
-  /** A region has these states only together with the head office, so they are one problem. */
+  /**
+   * Reports unsent, local or disabled backups once for the cluster, because a region is in these
+   * states only when the head office is.
+   */
   private static Optional<Finding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {

@@ -15,12 +15,18 @@ import java.util.Optional;
  * Compares the version that a host last reported with the versions of the image that it follows.
  */
 public final class FollowerStates {
-  /** A host reports once an hour, and a large import may delay that. */
+  /**
+   * A host counts as silent after this time without a report. It reports once an hour, and a large
+   * import may delay that.
+   */
   private static final Duration SILENCE = Duration.ofHours(3);
 
   private FollowerStates() {}
 
-  /** A withdrawn version still counts at an absent site, which could otherwise hide it. */
+  /**
+   * Returns the host's state. It is unknown while the host's site is offline, unless the host has a
+   * withdrawn version: a site must not be able to hide that by going offline.
+   */
   public static FollowerState of(ClusterState state, Follower host) {
     if (RegionAbsence.of(state, host.report().region()).isPresent()) {
       return hasWithdrawn(state, host) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;

@@ -33,23 +33,24 @@ public final class ReadSource {
    *
    * @param mayRead whether the caller could read an image by itself. The source of a failed copy
    *     stays open only for such callers, and while linked disks hold the copy
-   * @throws RefusedException "unavailable" if readers should wait, and any other reason if their
-   *     reads must fail
+   * @throws RefusedException with {@code UNAVAILABLE} if readers should wait, and with any other
+   *     reason if their reads must fail
    */
   public static Image of(ClusterState state, Image image, Predicate<Image> mayRead) {
     requireEnabledKey(state, image);
     Image source =
-        image
-            .source()
-            .filter(any -> !image.isFinished())
-            .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
-            .filter(from -> state.images().relation(image.account(), from).isPresent())
-            .filter(
-                from ->
-                    image.isBeingMade()
-                        || !Hold.on(state, image.imageId()).isEmpty()
-                        || mayRead.test(from))
-            .orElse(image);
+        image.isFinished()
+            ? image
+            : image
+                .source()
+                .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
+                .filter(from -> state.images().relation(image.account(), from).isPresent())
+                .filter(
+                    from ->
+                        image.isBeingMade()
+                            || !Hold.on(state, image.imageId()).isEmpty()
+                            || mayRead.test(from))
+                .orElse(image);
     requireEnabledKey(state, source);
     Optional<Unusable> outage = Unusable.ofRegion(state, source.region());
     if (outage.isPresent()) {
@@ -85,9 +86,9 @@ public final class ReadSource {
   }
 
   /**
-   * Returns the source, unless the reader has reported it. Then it prefers a copy with the same
-   * digests that the reader may read by itself, and that answers. Without one, the source stays,
-   * because its other blocks may be right, and the reader checks each one.
+   * Returns the source, unless the reader has reported wrong bytes from it. Then it prefers a copy
+   * with the same digests that the reader may read by itself, and that answers. Without one, the
+   * source stays, because its other blocks may be right, and the reader checks each one.
    */
   public static Image trusted(
       ClusterState state,

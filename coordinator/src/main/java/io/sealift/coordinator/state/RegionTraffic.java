@@ -18,10 +18,10 @@ import java.util.TreeMap;
 public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) implements Entity {
   public static final String KIND = "region-traffic/";
 
-  /** More than the two that are shown, so that a wrong clock displaces neither. */
+  /** Users see two months. More are kept, so that a month from a wrong clock evicts neither. */
   private static final int KEPT_MONTHS = 6;
 
-  /** A site reports its own bytes, and their sum must not overflow. */
+  /** Caps a month's total, so that the numbers that a site reports cannot overflow it. */
   private static final long MOST_BYTES = 1L << 60;
 
   public RegionTraffic {

@@ -14,13 +14,16 @@ import java.nio.ByteBuffer;
 public record WholeBlocks(SegmentPull own, PulledSegment segment, SegmentReceiver receiver)
     implements ParallelPull.Parts {
   /**
-   * Whether the missing blocks should come as a patch. May get a few of them, to measure the link.
-   */
+   * Whether the missing blocks should come as a patch. May get a few of them, to measure the link. 
+ * @throws FailureException if those blocks cannot be fetched or stored, for example with {@code SOURCE_UNREACHABLE}
+ */
   public boolean wantsPatch() throws FailureException {
     return receiver.wantsPatch(source(own), own.speed(), own.way());
   }
 
-  /** Gets all missing blocks. */
+  /** Gets all missing blocks. 
+ * @throws FailureException with {@code SOURCE_CORRUPT}, {@code TRANSFER_CORRUPT} or {@code DIGEST_MISMATCH} for a bad block, {@code SOURCE_UNREACHABLE}, or the code of the store or the stop signal
+ */
   public void getAll(AttemptContext context) throws FailureException {
     ParallelPull.run(context, own, this);
   }

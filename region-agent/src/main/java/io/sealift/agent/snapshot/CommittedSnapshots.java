@@ -48,8 +48,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * The snapshots of a store. {@code keys} must be the region's key service, which unwraps their
-   * data keys.
+   * {@code keys} must be the region's key service, which unwraps the snapshots' data keys.
    */
   public CommittedSnapshots(
       RegionId region, SegmentStore store, KeyWrapper keys, Suspicions suspicions) {
@@ -69,7 +68,7 @@ public final class CommittedSnapshots implements NamedFiles {
     this.manifests = manifests;
   }
 
-  /** Returns the same snapshots. Uses of their data keys are recorded as part of this work. */
+  /** Returns a view of the snapshots that audits the use of data keys with this context. */
   public CommittedSnapshots on(KeyWork work) {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
@@ -89,7 +88,7 @@ public final class CommittedSnapshots implements NamedFiles {
       throws StoreException, KmsException {
     try {
       Manifest claims = claims(snapshot);
-      // The other agent has the data key already.
+      // Confirm the key on each pull, because the other agent already has the data key.
       keys.confirm(claims.wrappedKey(), EncryptionContext.of(claims));
       Optional<SegmentReceipt> receipt = claims.segment(segment);
       if (receipt.isEmpty()) {
@@ -113,9 +112,8 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens the file that a committed snapshot's receipt names. Fails with {@code SOURCE_GONE} if the
-   * snapshot was deleted, and with {@code SOURCE_CORRUPT} if only the file is missing, unreadable
-   * or of another length.
+   * Opens the file that a committed snapshot's receipt names.
+ * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
    */
   public StoredFile file(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
     return file(snapshot, receipt, Optional.empty());
@@ -165,7 +163,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a snapshot as a disk. If damage may have caused a failed read, the segment is checked.
+   * Opens a snapshot as a disk. A read that suggests damage triggers a check of its segment.
    */
   public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
     return disk(openToRead(snapshot, Optional.empty()));
@@ -233,8 +231,8 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Opens a segment's head and a block for another region. Fails with {@code SOURCE_CORRUPT} if one
-   * is damaged.
+   * Opens a segment's head and a block for another region.
+ * @throws FailureException with {@code SOURCE_CORRUPT} if one of them is damaged
    */
   public void check(SnapshotId snapshot, int segment, int block) throws FailureException {
     try (StoredDisk disk = disk(openAgain(snapshot), (number, cause) -> {});
@@ -245,7 +243,7 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /** Asks the store, not the cache. */
+  /** Whether the snapshot is committed. Asks the store, not the manifest cache. */
   public boolean exists(SnapshotId snapshot) throws StoreException {
     return store.isCommitted(snapshot);
   }
@@ -288,8 +286,10 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Unwraps the snapshot's data key in the key service, and verifies the manifest with it. Uses no
-   * cache. The caller must close the result.
-   */
+   * cache. The caller must close the result. 
+ * @throws StoreException with {@code SOURCE_GONE}, {@code SOURCE_CORRUPT} or {@code NEEDS_UPGRADE} if the manifest is missing, damaged or too new
+ * @throws KmsException as {@link KeyWrapper#unwrap} does
+ */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
     return OpenedSnapshot.of(read(snapshot), keys.uncached());
   }
@@ -312,8 +312,7 @@ public final class CommittedSnapshots implements NamedFiles {
   /**
    * Opens a snapshot for one of many requests that together read it. A manifest that was verified
    * once is not read again, so the total time grows only with the size of the snapshot. The data
-   * key may come from the cache.
-   */
+   * key may come from the cache. Fails as {@link #open(SnapshotId)} does. */
   public OpenedSnapshot openAgain(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
     if (known.isPresent()) {
@@ -365,7 +364,7 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /** Returns the manifest's file, not authenticated. */
+  /** Returns the unauthenticated manifest file. Fails with {@code SOURCE_GONE} without one. */
   public byte[] manifestFile(SnapshotId snapshot) throws StoreException {
     return store.manifest(snapshot).orElseThrow(() -> gone(snapshot));
   }

@@ -21,10 +21,14 @@ import java.util.Optional;
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
   interface Segments extends AutoCloseable {
-    /** Opens a segment. Empty if it holds no data. */
+    /** Opens a segment. Empty if it holds no data. 
+ * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if the segment's file is missing or damaged
+ */
     Optional<StoredSegment> open(int segment) throws StoreException;
 
-    /** Is called before each read. Fails if the data key may no longer be used. */
+    /** Is called before each read. 
+ * @throws KmsException if the data key may no longer be used, for example with {@code KEY_DISABLED}
+ */
     void confirmKey() throws KmsException;
 
     /** Is called for each read that fails. */
@@ -115,7 +119,8 @@ public final class StoredDisk implements Disk {
   }
 
   /**
-   * Reads a block that holds data. Fails with {@code SOURCE_CORRUPT} unless it matches its hash.
+   * Reads a block that holds data. 
+ * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */
   public void check(int segment, int block, CheckedBlock buffer) throws FailureException {
     if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {

@@ -9,11 +9,14 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;
 
-/** Checks the exceptions of a repeated confirmation. A right that works must not seem withdrawn. */
+/**
+ * Checks the {@code except} list when a restore's confirmation is repeated. The command must not
+ * succeed if a listed right still works, because the user would believe that it is withdrawn.
+ */
 record WithdrawnRights(ClusterState state) {
   /**
-   * Refuses a right that still works, and a right to an unknown object. The name is that of {@code
-   * Suspended}.
+   * Refuses a right that still works, and a right to an unknown object. The name has the format of
+   * {@link Suspended#name}.
    */
   void require(String name) {
     if (!isWithdrawn(name)) {
@@ -35,10 +38,7 @@ record WithdrawnRights(ClusterState state) {
     if (parts[0].equals("region")) {
       return state.find(Region.class, Region.KIND + last).filter(Region::isRemoved).isPresent();
     }
-    return state
-        .find(Account.class, Account.KIND + last)
-        .filter(account -> isUnshared(parts[0], name))
-        .isPresent();
+    return state.find(Account.class, Account.KIND + last).isPresent() && isUnshared(parts[0], name);
   }
 
   private boolean isUnshared(String object, String name) {

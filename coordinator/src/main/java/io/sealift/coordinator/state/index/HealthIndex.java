@@ -122,8 +122,10 @@ public final class HealthIndex {
    * empty.
    */
   public Optional<Instant> dueAt(Scrub scrub) {
+    if (scrub.everySeconds() <= 0) {
+      return Optional.empty();
+    }
     return oldest(scrub.region())
-        .filter(oldest -> scrub.everySeconds() > 0)
         .map(Snapshot::createdAt)
         .map(
             created ->
