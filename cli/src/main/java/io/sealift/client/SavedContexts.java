@@ -1,9 +1,9 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPaths;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import io.sealift.security.signature.AccessKey;
@@ -41,35 +41,36 @@ public final class SavedContexts {
     this.contexts = contexts;
   }
 
-  /** Reads the contexts of the user with this environment. 
- * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or too new, or {@code REFUSED} if root must not trust it
- */
+  /**
+   * Reads the contexts of the user with this environment.
+   *
+   * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or too new, or
+   *     {@code REFUSED} if root must not trust it
+   */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
     Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
     if (file.isEmpty() || !Files.exists(file.get())) {
       return new SavedContexts(file, Optional.empty(), contexts);
     }
-    byte[] json;
     try {
       RootPaths.requireSafeContent(file.get());
-      json = Files.readAllBytes(file.get());
-    } catch (UntrustedPathException e) {
-      throw CommandFailure.refused("HOME: " + e.getMessage(), e);
-    } catch (IOException e) {
-      throw CommandFailure.failed("cannot read " + file.get(), e);
-    }
-    try {
-      Content saved = ApiJson.decode(json, Content.class);
+      Content saved =
+          ClientCodec.file(file.get(), Content.class)
+              .read()
+              .orElse(new Content(Optional.empty(), Map.of()));
       saved.contexts().forEach((name, variables) -> contexts.put(name, new TreeMap<>(variables)));
       return new SavedContexts(
           file, saved.current().filter(saved.contexts()::containsKey), contexts);
-    } catch (NewerReleaseException e) {
-      throw CommandFailure.failed(
-          String.valueOf(UpgradeNeededException.toRead(file.get(), e).getMessage()), e);
-    } catch (IOException e) {
+    } catch (UntrustedPathException e) {
+      throw CommandFailure.refused("HOME: " + e.getMessage(), e);
+    } catch (UpgradeNeededException e) {
+      throw CommandFailure.failed(String.valueOf(e.getMessage()), e);
+    } catch (StateFile.DamagedException e) {
       throw CommandFailure.failed(
           "%s is damaged: delete it, and log in again".formatted(file.get()), e);
+    } catch (IOException e) {
+      throw CommandFailure.failed("cannot read " + file.get(), e);
     }
   }
 
@@ -94,9 +95,11 @@ public final class SavedContexts {
     return Collections.unmodifiableSortedMap(contexts);
   }
 
-  /** The variables of a context that must exist. 
- * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
- */
+  /**
+   * The variables of a context that must exist.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public Map<String, String> variables(String name) throws CommandFailure {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {
@@ -110,7 +113,10 @@ public final class SavedContexts {
     return variables;
   }
 
-  /** Returns the default context name: the host, or host and port if another cluster is saved under that name. */
+  /**
+   * Returns the default context name: the host, or host and port if another cluster is saved under
+   * that name.
+   */
   public String nameFor(ClientSettings settings) {
     URI endpoint = settings.endpoint();
     Map<String, String> saved = contexts.get(endpoint.getHost());
@@ -137,17 +143,21 @@ public final class SavedContexts {
             settings.endpoint(), new AccessKey(id, secret), settings.authorities());
   }
 
-  /** Adds or replaces a context, and makes it the current one. 
- * @throws CommandFailure with {@code USAGE} if there is no home directory
- */
+  /**
+   * Adds or replaces a context, and makes it the current one.
+   *
+   * @throws CommandFailure with {@code USAGE} if there is no home directory
+   */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(Optional.of(name));
   }
 
-  /** Adds or replaces a context. It becomes the current one only if there is none. 
- * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
- */
+  /**
+   * Adds or replaces a context. It becomes the current one only if there is none.
+   *
+   * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
+   */
   public void saveBeside(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(current.or(() -> Optional.of(name)));
@@ -157,9 +167,9 @@ public final class SavedContexts {
    * Adds variables to the context of a trial's directory, and makes it the current one. A new
    * context may take the place of a trial that was deleted.
    *
-   * @return the context's name 
- * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
- */
+   * @return the context's name
+   * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
+   */
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
     Path whole = directory.toAbsolutePath().normalize();
@@ -189,17 +199,21 @@ public final class SavedContexts {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
 
-  /** Makes a context the current one. 
- * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
- */
+  /**
+   * Makes a context the current one.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     write(Optional.of(name));
   }
 
-  /** Deletes a context with its access key. 
- * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
- */
+  /**
+   * Deletes a context with its access key.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public void delete(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     contexts.remove(name);
@@ -212,6 +226,6 @@ public final class SavedContexts {
             () -> CommandFailure.usage("HOME is not set: there is no place to save contexts"));
 
     Directories.createPrivate(Objects.requireNonNull(target.getParent()));
-    new ClientFile<>(target, Content.class).write(new Content(chosen, contexts));
+    ClientCodec.file(target, Content.class).update(new Content(chosen, contexts));
   }
 }

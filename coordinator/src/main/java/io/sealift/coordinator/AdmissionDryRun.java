@@ -9,14 +9,14 @@ import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.CopyRules.Survey;
 import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OlderVersions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
@@ -60,7 +60,8 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         plan.targets().stream().filter(each -> each.region().equals(region)).findFirst();
     if (target.filter(CopyPlan.Target::isPresent).isPresent()) {
       return PlannedTarget.present(
-          region, KeyAlias.nameOf(state, target.get().existing().orElseThrow().keyReference()));
+          region,
+          KeyDisplayNames.nameOf(state, target.get().existing().orElseThrow().keyReference()));
     }
     Optional<Long> free =
         agents
@@ -91,11 +92,12 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         areEqual(state, plan, bases)
             ? Optional.of(0L)
             : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
-    
+
     // Without an older version in the region, the whole disk is transferred, unless earlier copies
     // show that it compresses.
     Optional<Long> all = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
-Optional<Long> seconds = longer(
+    Optional<Long> seconds =
+        longer(
             past.secondsFor(plan.bytes()),
             transferred
                 .or(() -> all)
@@ -109,7 +111,7 @@ Optional<Long> seconds = longer(
             .map(CopyPlan.Target::keyReference)
             .filter(key -> !key.equals(KeyReference.DEFAULT))
             .map(Open::of),
-        target.map(planned -> KeyAlias.nameOf(state, planned.keyReference())),
+        target.map(planned -> KeyDisplayNames.nameOf(state, planned.keyReference())),
         bases.stream()
             .findFirst()
             .flatMap(disk -> new OlderVersions(state).describe(account, disk)),
@@ -153,7 +155,11 @@ Optional<Long> seconds = longer(
     return RegionSettings.of(state, region)
         .calendar()
         .whyOff(region, clock.instant())
-        .or(() -> route.size() > 2 ? Optional.of("waits for hub " + lastSource(route)) : Optional.empty())
+        .or(
+            () ->
+                route.size() > 2
+                    ? Optional.of("waits for hub " + lastSource(route))
+                    : Optional.empty())
         .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
         .or(
             () ->
@@ -195,7 +201,10 @@ Optional<Long> seconds = longer(
         .equals(plan.sourceSnapshots().stream().map(Snapshot::digest).toList());
   }
 
-  /** Estimates the transfer time. Applies the current rate limit, because earlier copies may have had none, or another one. */
+  /**
+   * Estimates the transfer time. Applies the current rate limit, because earlier copies may have
+   * had none, or another one.
+   */
   private static Optional<Long> secondsToTransfer(
       PastCopies past, Optional<Long> limit, Optional<Long> measured, long bytes) {
     Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));

@@ -138,7 +138,7 @@ public final class DoctorCommand extends Subcommand {
       startOnHost();
     } else {
       TrialLayout named = new TrialLayout(directory);
-trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty();
+      trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty();
     }
     if (roles.isServerDown()) {
       list.add(CheckResult.notChecked("login", "it needs the services above"));
@@ -212,7 +212,7 @@ trial = Files.isDirectory(named.sites()) ? Optional.of(named) : Optional.empty()
                             "fix this cause; the timer tries again, and 'image follow' does so at"
                                 + " once")));
         list.start("disk", cache, () -> MachineChecks.disk(cache, 0));
-        startLogin(FollowTimers.variables(saved.entry()), Optional.of(saved.entry().region()));
+        startLogin(FollowTimers.variables(saved), Optional.of(saved.entry().region()));
       }
     } catch (IOException | IllegalArgumentException e) {
       list.add(

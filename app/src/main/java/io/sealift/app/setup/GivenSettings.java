@@ -26,9 +26,12 @@ public record GivenSettings(Map<String, String> values) {
     return values.containsKey(name);
   }
 
-  /** Checks each setting, and puts it into the files of the roles that have it. Saves nothing. 
- * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting, or if two settings share a port or a directory
- */
+  /**
+   * Checks each setting, and puts it into the files of the roles that have it. Saves nothing.
+   *
+   * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting, or if two settings
+   *     share a port or a directory
+   */
   public void applyTo(List<SettingsFile> files) throws IOException, CommandFailure {
     if ("".equals(values.get(StoreAndKeySettings.URL))) {
       files.forEach(file -> StoreAndKeySettings.OF_BUCKET.forEach(file::remove));
@@ -69,11 +72,13 @@ public record GivenSettings(Map<String, String> values) {
       file.requireAllowed();
       file.directories().forEach(path -> used.add("directory " + path));
       for (String name : file.ports()) {
-        used.add("port " + file.get(name));
+        if (!file.get(name).equals("0")) {
+          used.add("port " + file.get(name));
+        }
       }
     }
     for (String each : used) {
-      if (!each.equals("port 0") && Collections.frequency(used, each) > 1) {
+      if (Collections.frequency(used, each) > 1) {
         throw CommandFailure.usage("two settings have the %s; give each its own".formatted(each));
       }
     }

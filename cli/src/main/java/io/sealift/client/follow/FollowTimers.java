@@ -1,12 +1,12 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.ShellWord;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.Resources;
+import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,14 +14,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Manages the systemd timers of {@code image follow}. Each has a description, and a script that makes
- * one pass. Only root can read them, because a script can hold an access key.
+ * Manages the systemd timers of {@code image follow}. Each has a description, and a script that
+ * makes one pass. Only root can read them, because both can contain an access key.
  */
 public final class FollowTimers {
   private static final Path SAVED = Path.of("/etc/sealift-follow");
@@ -46,8 +47,16 @@ public final class FollowTimers {
    * An entry with a timer.
    *
    * @param directory has its disks and its last result
+   * @param variables the environment of its script; absent if 0.1.0 installed the timer
    */
-  public record Saved(FollowEntry entry, String directory) {}
+  public record Saved(
+      FollowEntry entry, String directory, Optional<Map<String, String>> variables) {
+    /** Leaves out the variables, because they can contain an access key. */
+    @Override
+    public String toString() {
+      return unit(entry);
+    }
+  }
 
   private FollowTimers() {}
 
@@ -56,25 +65,36 @@ public final class FollowTimers {
     return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNITS);
   }
 
-  /** Returns all entries that have a timer.
- *
- * @throws IOException if timers exist and the user is not root */
+  /**
+   * Returns all entries that have a timer.
+   *
+   * @throws IOException if timers exist and the user is not root
+   */
   public static List<Saved> all() throws IOException {
     List<Saved> all = new ArrayList<>();
     for (Path file : Directories.list(SAVED)) {
       if (file.toString().endsWith(".json")) {
-        all.add(new ClientFile<>(file, Saved.class).read());
+        ClientCodec.file(file, Saved.class).read().ifPresent(all::add);
       }
     }
     return all;
   }
 
-  /** Reads the variables of an entry's timer, with its login. */
-  public static Map<String, String> variables(FollowEntry entry) throws IOException {
+  /**
+   * Returns the variables of a timer, with its login.
+   *
+   * @throws IOException if 0.1.0 installed the timer, and its script is unreadable
+   */
+  public static Map<String, String> variables(Saved timer) throws IOException {
+    return timer.variables().isPresent()
+        ? timer.variables().get()
+        : legacyVariables(Files.readString(SAVED.resolve(timer.entry().id() + ".sh")));
+  }
+
+  /** Parses a script of 0.1.0, which saved the variables nowhere else. */
+  static Map<String, String> legacyVariables(String script) {
     Map<String, String> variables =
-        ClusterFinder.read(
-            Files.readString(SAVED.resolve(entry.id() + ".sh"))
-                .replaceAll("(?m)^export |^exec .*", ""));
+        ClusterFinder.read(script.replaceAll("(?m)^export |^exec .*", ""));
     variables.replaceAll((name, word) -> word.replaceAll("^'|'$", "").replace("'\\''", "'"));
     return variables;
   }
@@ -113,12 +133,12 @@ public final class FollowTimers {
     script.append(
         command.stream().map(ShellWord::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
+    StateFile<Saved> description =
+        ClientCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
     // Refuses to replace the timer of a newer release.
-    var unusedEntry = new ClientFile<>(SAVED.resolve(entry.id() + ".json"), Saved.class).find();
+    var unused = description.readUnlessDamaged();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
-    AtomicFile.writePrivate(
-        SAVED.resolve(entry.id() + ".json"),
-        ApiJson.pretty(new Saved(entry, programs.directory().toString())));
+    description.write(new Saved(entry, programs.directory().toString(), Optional.of(variables)));
     for (String kind : List.of(".service", ".timer")) {
       AtomicFile.writePublic(
           UNITS.resolve(UNIT + kind), Resources.text(FollowTimers.class, UNIT + kind));
@@ -150,7 +170,10 @@ public final class FollowTimers {
     return UNITS.resolve(unit(entry) + ".service.d").resolve("50-sealift-limits.conf");
   }
 
-  /** Returns the systemd hardening directives for the entry's platform, which add to those of the shared unit. */
+  /**
+   * Returns the systemd hardening directives for the entry's platform, which add to those of the
+   * shared unit.
+   */
   private static String limits(FollowEntry entry, HostPrograms programs) {
     if (entry.kind().equals(FollowEntry.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"

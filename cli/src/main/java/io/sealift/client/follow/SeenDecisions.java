@@ -1,16 +1,14 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
-import io.sealift.client.UpgradeNeededException;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.follow.Platform.Template;
 import io.sealift.client.report.Notes;
 import io.sealift.protocol.view.DecisionStamp;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -18,12 +16,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Protects against rollback attacks with a high-water mark: the newest coordinator decision about an image that this host has seen. A site's agent can replay
- * every text that a coordinator has ever signed, so a signature alone must not move a template. One
- * thread uses an instance.
+ * Protects against rollback attacks with a high-water mark: the newest coordinator decision about
+ * an image that this host has seen. A site's agent can replay every text that a coordinator has
+ * ever signed, so a signature alone must not move a template. One thread uses an instance.
  */
 public final class SeenDecisions {
-  private final Path file;
+  private final StateFile<Saved> file;
   private final FollowEntry entry;
   private final boolean acceptsOlder;
   private final Notes notes;
@@ -32,12 +30,16 @@ public final class SeenDecisions {
   /**
    * The content of the file.
    *
-   * @param version that of the last current template; needed while a switch or a failure leaves none current
+   * @param version that of the last current template; needed while a switch or a failure leaves
+   *     none current
    */
   record Saved(
       String image, DecisionStamp newest, Optional<Integer> version, Optional<Dropped> dropped) {}
 
-  /** The range of decision stamps that {@code --accept-older} has overruled. They look newer than the accepted one, so a site could otherwise replay them. */
+  /**
+   * The range of decision stamps that {@code --accept-older} has overruled. They look newer than
+   * the accepted one, so a site could otherwise replay them.
+   */
   record Dropped(DecisionStamp after, DecisionStamp upTo) {
     boolean contains(DecisionStamp stamp) {
       return after.isBefore(stamp) && !upTo.isBefore(stamp);
@@ -50,29 +52,21 @@ public final class SeenDecisions {
    * @param acceptsOlder whether the user vouches for the site's present offer
    */
   public SeenDecisions(Path file, FollowEntry entry, boolean acceptsOlder, Notes notes) {
-    this.file = file;
+    this.file = ClientCodec.file(file, Saved.class);
     this.entry = entry;
     this.acceptsOlder = acceptsOlder;
     this.notes = notes;
-    this.saved = read(file).filter(it -> it.image().equals(entry.image()));
-  }
-
-  private static Optional<Saved> read(Path file) {
-    try {
-      return Optional.of(ApiJson.decode(Files.readAllBytes(file), Saved.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
   }
 
   /**
-   * Returns whether the offered version must become the current template; false if the region is only behind the
-   * host. It saves the decision first, so that a site cannot undo it by breaking off the download.
+   * Returns whether the offered version must become the current template; false if the region is
+   * only behind the host. It saves the decision first, so that a site cannot undo it by breaking
+   * off the download.
    */
-  boolean admit(SiteImage latest, NameHistory history, List<Template> present)
-      throws OlderOfferException, UpgradeNeededException {
+  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws IOException {
     // Fail on a file of a newer release. Ignoring it would let a site replay an old decision.
-    var unused = new ClientFile<>(file, Saved.class).find();
+    var unused = file.readUnlessDamaged();
     DecisionStamp stamp = history.stamp();
     String offer =
         "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
@@ -136,7 +130,10 @@ public final class SeenDecisions {
     return saved.flatMap(Saved::dropped);
   }
 
-  /** Returns the newest stamp in the file or in the templates' ownership tags. The file may be lost, and nodes may share templates. */
+  /**
+   * Returns the newest stamp in the file or in the templates' ownership tags. The file may be lost,
+   * and nodes may share templates.
+   */
   private Optional<DecisionStamp> newest(List<Template> present) {
     Stream<DecisionStamp> marked =
         present.stream()
@@ -145,7 +142,10 @@ public final class SeenDecisions {
     return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
   }
 
-  /** Returns the range of seen stamps that are newer than the accepted one. Future stamps of the accepted journal stay valid. */
+  /**
+   * Returns the range of seen stamps that are newer than the accepted one. Future stamps of the
+   * accepted journal stay valid.
+   */
   private Optional<Dropped> overrule(Optional<DecisionStamp> newest, DecisionStamp accepted) {
     return Stream.concat(newest.stream(), dropped().map(Dropped::upTo).stream())
         .max(Comparator.naturalOrder())
@@ -167,15 +167,17 @@ public final class SeenDecisions {
     save(new Saved(before.image(), before.newest(), Optional.of(version), before.dropped()));
   }
 
-  /** Saves the state. A failure is only a warning, because a rollback must also work on a full disk. */
+  /**
+   * Saves the state. A failure is only a warning, because a rollback must also work on a full disk.
+   */
   private void save(Saved next) {
     if (saved.equals(Optional.of(next))) {
       return;
     }
     saved = Optional.of(next);
     try {
-      Directories.createPrivate(file.resolveSibling(""));
-      new ClientFile<>(file, Saved.class).write(next);
+      Directories.createPrivate(file.path().resolveSibling(""));
+      file.update(next);
     } catch (IOException e) {
       notes.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
     }

@@ -1,11 +1,9 @@
 package io.sealift.client.site;
 
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
-import io.sealift.client.ClientFile;
+import io.sealift.client.ClientCodec;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
-import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.RegionApi;
@@ -13,7 +11,6 @@ import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
 import io.sealift.runtime.privilege.RootPaths;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,9 +27,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A host's cache of the agents and signing keys of the sites that one access key may use. It is in a private file below the
- * user's configuration directory, and has no secret. If that file cannot be written, the knowledge
- * ends with the process. Safe for use by many threads.
+ * A host's cache of the agents and signing keys of the sites that one access key may use. It is in
+ * a private file below the user's configuration directory, and has no secret. If that file cannot
+ * be written, the knowledge ends with the process. Safe for use by many threads.
  */
 public final class SavedSites {
   private static final Duration STALE = Duration.ofDays(1);
@@ -76,11 +73,7 @@ public final class SavedSites {
   }
 
   private static Optional<Known> read(Path file) {
-    try {
-      return Optional.of(ApiJson.decode(OpenedFile.readAllBytes(file), Known.class));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return ClientCodec.file(file, Known.class).readOrEmpty();
   }
 
   /** Deletes the file of a context with these variables. */
@@ -96,7 +89,10 @@ public final class SavedSites {
     }
   }
 
-  /** Falls back to the sites cached for another access key of this cluster, when a new key is first used during an outage. Returns false if there are none. */
+  /**
+   * Falls back to the sites cached for another access key of this cluster, when a new key is first
+   * used during an outage. Returns false if there are none.
+   */
   synchronized boolean borrow() {
     try {
       if (known.isEmpty() && file.isPresent()) {
@@ -114,9 +110,9 @@ public final class SavedSites {
   }
 
   /** Fails if this host knows nothing only because its file needs a newer release. */
-  void requireUsable() throws UpgradeNeededException {
+  void requireUsable() throws IOException {
     if (file.isPresent()) {
-      var unused = new ClientFile<>(file.get(), Known.class).find();
+      var unused = ClientCodec.file(file.get(), Known.class).readUnlessDamaged();
     }
   }
 
@@ -145,7 +141,7 @@ public final class SavedSites {
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        new ClientFile<>(file.get(), Known.class).write(merged);
+        ClientCodec.file(file.get(), Known.class).update(merged);
         isWritten = true;
       }
     } catch (IOException e) {
@@ -158,7 +154,10 @@ public final class SavedSites {
     return isWritten;
   }
 
-  /** Claims the daily refresh of the cache. Processes coordinate through the file's modification time; a wrong clock causes only one extra refresh. */
+  /**
+   * Claims the daily refresh of the cache. Processes coordinate through the file's modification
+   * time; a wrong clock causes only one extra refresh.
+   */
   boolean claimRefresh() {
     try {
       Instant now = Instant.now();
@@ -177,7 +176,10 @@ public final class SavedSites {
     }
   }
 
-  /** Merges a coordinator's response into the cache. Keeps the agents of removed regions, so that their VMs still start, and the old signing keys of lagging sites. */
+  /**
+   * Merges a coordinator's response into the cache. Keeps the agents of removed regions, so that
+   * their VMs still start, and the old signing keys of lagging sites.
+   */
   static Known merge(Optional<Known> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
     for (SavedSite site : old.map(Known::sites).orElse(List.of())) {

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes topics and ACLs on request, and also reconciles them with the journal periodically. So a region or a producer loses its
- * access even if the coordinator of the request has died. All changes run on one thread.
+ * Changes topics and ACLs on request, and also reconciles them with the journal periodically. So a
+ * region or a producer loses its access even if the coordinator of the request has died. All
+ * changes run on one thread.
  */
 public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(ManagedKafkaAccess.class);
@@ -61,7 +62,8 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
 
   /**
    * The access that the journal asks for.
- * @param users the Kafka users of the regions that are neither removed nor suspended
+   *
+   * @param users the Kafka users of the regions that are neither removed nor suspended
    */
   private record Wanted(List<Region> regions, Map<RegionId, String> users) {}
 
@@ -262,7 +264,9 @@ public final class ManagedKafkaAccess implements KafkaAccess, AutoCloseable {
         () -> {
           apply();
           if (admin.isEmpty()) {
-            return own.hasTls() ? Optional.of("%s --remove %s".formatted(initKafka(), region.region())) : Optional.empty();
+            return own.hasTls()
+                ? Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
+                : Optional.empty();
           }
           Thread.sleep(UNREAD.toMillis());
           if (!view.regions().contains(region.region())) {

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.Principals;
@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reconciles the producers' ACLs with their access keys. Kafka checks the rules at each
- * request, so a certificate needs no revocation list. Used by one thread at a time.
+ * Reconciles the producers' ACLs with their access keys. Kafka checks the rules at each request, so
+ * a certificate needs no revocation list. Used by one thread at a time.
  */
 final class ProducerAccess {
-  /** How often topics and ACLs are provisioned even without a change, because a deleted topic stops the engine until it exists again.
+  /**
+   * How often topics and ACLs are provisioned even without a change, because a deleted topic stops
+   * the engine until it exists again.
    */
   private static final Duration RECHECK = Duration.ofSeconds(30);
 
@@ -52,7 +54,10 @@ final class ProducerAccess {
     }
   }
 
-  /** Returns the producers with an enabled, unexpired key. An unconfirmed restore needs no special case, because it disables all keys. */
+  /**
+   * Returns the producers with an enabled, unexpired key. An unconfirmed restore needs no special
+   * case, because it disables all keys.
+   */
   static Producers wanted(ClusterState state, Instant now) {
     Map<String, AccountId> users = new HashMap<>();
     for (AccountId account : state.accessKeys().withProducers()) {

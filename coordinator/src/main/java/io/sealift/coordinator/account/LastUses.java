@@ -5,7 +5,7 @@ import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.telemetry.Traces;
@@ -51,7 +51,7 @@ public final class LastUses {
   /** Returns the last use of a key, within {@link AccessKeyUse#PRECISION}. */
   public Optional<Instant> of(ClusterState state, String accessKeyId) {
     return Optional.ofNullable(unrecorded.get(accessKeyId))
-        .filter(at -> AccessKeyUse.isNews(state, accessKeyId, at))
+        .filter(at -> state.accessKeys().isNewUse(accessKeyId, at))
         .or(() -> AccessKeyUse.last(state, accessKeyId));
   }
 
@@ -64,7 +64,7 @@ public final class LastUses {
         state ->
             unrecorded
                 .entrySet()
-                .removeIf(use -> !AccessKeyUse.isNews(state, use.getKey(), use.getValue())));
+                .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
     Map<String, Instant> news =
         unrecorded.entrySet().stream()
             .limit(KEYS_AT_ONCE)

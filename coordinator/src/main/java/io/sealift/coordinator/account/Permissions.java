@@ -3,10 +3,10 @@ package io.sealift.coordinator.account;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.SeedKey;
 import io.sealift.coordinator.state.AccessScope;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
@@ -41,7 +41,10 @@ import java.util.stream.Stream;
  * have the names of the audit log.
  */
 public final class Permissions {
-  /** The actions of a {@code pull} key. Those that return lists must filter by {@code Identity#covers}. */
+  /**
+   * The actions of a {@code pull} key. Those that return lists must filter by {@code
+   * Identity#covers}.
+   */
   private static final Set<String> PULL =
       Set.of(
           AccountApi.CREATE_SESSION.toString(),
@@ -82,8 +85,9 @@ public final class Permissions {
           KeyApi.GET_KEY.toString());
 
   /**
-   * The actions of a {@code seed} key: those of {@code login}, {@code status} and {@code image import}. There is no list of
-   * images, because their digests would let a thief of the key claim to seed them.
+   * The actions of a {@code seed} key: those of {@code login}, {@code status} and {@code image
+   * import}. There is no list of images, because their digests would let a thief of the key claim
+   * to seed them.
    */
   private static final Set<String> SEED =
       Set.of(
@@ -100,8 +104,8 @@ public final class Permissions {
           ImageApi.GET_IMAGE.toString());
 
   /**
-   * The actions that an administrator may perform for another account. None of them reads or imports a disk, gives
-   * access to one, or disables a key.
+   * The actions that an administrator may perform for another account. None of them reads or
+   * imports a disk, gives access to one, or disables a key.
    */
   private static final Set<String> FOR_OWNER =
       Stream.of(
@@ -134,7 +138,9 @@ public final class Permissions {
     return FOR_OWNER.contains(action) || PATHS_FOR_OWNER.matcher(action).matches();
   }
 
-  /** Adapts a suggested command to the caller, or adds who must be asked to run it.
+  /**
+   * Adapts a suggested command to the caller, or adds who must be asked to run it.
+   *
    * @param owner the account with the objects that the remedy names
    */
   public static Remedy remedyFor(Identity caller, AccountId owner, Remedy remedy) {
@@ -195,7 +201,10 @@ public final class Permissions {
         });
   }
 
-  /** Whether the job is an import within the caller's scope. This includes a cancelled import, which has no image, because its client must still learn how it ended. */
+  /**
+   * Whether the job is an import within the caller's scope. This includes a cancelled import, which
+   * has no image, because its client must still learn how it ended.
+   */
   private static boolean isImportOf(ClusterState state, Identity caller, CopyJob job) {
     return job.kind() == JobKind.IMPORT
         && job.account().equals(caller.account())
@@ -213,9 +222,11 @@ public final class Permissions {
                             .orElse(true));
   }
 
-/** Checks that the caller's scope includes the region.
- * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
- */
+  /**
+   * Checks that the caller's scope includes the region.
+   *
+   * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
+   */
   public static void requireRegion(Identity caller, String region) {
     require(
         caller,
@@ -224,8 +235,12 @@ public final class Permissions {
                 || scope.regions().stream().map(RegionId::value).anyMatch(region::equals));
   }
 
-  /** Checks that the caller's scope covers an import's region, name and base. The base counts, because an import reveals which blocks the base contains.
- * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise */
+  /**
+   * Checks that the caller's scope covers an import's region, name and base. The base counts,
+   * because an import reveals which blocks the base contains.
+   *
+   * @throws RefusedException with {@code OUT_OF_SCOPE} otherwise
+   */
   public static void requireImport(ClusterState state, Identity caller, ImportRequest request) {
     if (caller.scope().isEmpty()) {
       return;
@@ -245,9 +260,10 @@ public final class Permissions {
 
   /**
    * Refuses a new access key that would outlive the caller's. A key with a scope cannot create keys
-   * at all. 
- * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
- */
+   * at all.
+   *
+   * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
+   */
   public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
       throw RefusedException.notPermitted(

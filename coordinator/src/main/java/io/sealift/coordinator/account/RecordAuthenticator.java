@@ -2,7 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.Credentials.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobApi;
@@ -64,7 +64,9 @@ public final class RecordAuthenticator implements RequestAuthenticator {
     return identity.account();
   }
 
-  /** Checks the key's permissions. A cancel needs the same ones as the REST endpoint that cancels. */
+  /**
+   * Checks the key's permissions. A cancel needs the same ones as the REST endpoint that cancels.
+   */
   private void requireRights(
       ClusterState state, Identity identity, Optional<CopyJobId> cancelledJob, Instant now)
       throws MessageFormatException {

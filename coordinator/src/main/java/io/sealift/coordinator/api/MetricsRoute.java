@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.gauge.ClusterGauges;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.ProblemList;
 import io.sealift.protocol.api.ApiRoute;
 import java.util.Objects;
@@ -37,7 +37,9 @@ final class MetricsRoute {
     return routes.openLater(ApiRoute.get("/metrics", String.class), call -> shared(last, scrape));
   }
 
-  /** Coalesces concurrent scrapes, because a scrape fails if another one replaces its gauges. Waiting requests hold no thread, so scrapers cannot exhaust the API's workers.
+  /**
+   * Coalesces concurrent scrapes, because a scrape fails if another one replaces its gauges.
+   * Waiting requests hold no thread, so scrapers cannot exhaust the API's workers.
    */
   private static CompletableFuture<Response> shared(
       AtomicReference<CompletableFuture<Response>> last, Supplier<Response> scrape) {

@@ -7,7 +7,6 @@ import io.sealift.model.KeyRingId;
 import io.sealift.net.kafka.SiteBudget;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.Stored;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
@@ -16,8 +15,8 @@ import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -36,11 +35,13 @@ final class BackupExchange {
   /** The average traffic allowed for resending backups without a relevant change: 10 MB a month. */
   private static final int IDLE_BYTES_PER_SECOND = 4;
 
-  /** A site's last backup report on disk, because Kafka drops an offline site's report after a day. */
+  /**
+   * A site's last backup report on disk, because Kafka drops an offline site's report after a day.
+   */
   private record SavedReport(String principal, BackupsChecked report) {}
 
   private final Region region;
-  private final Path reportFile;
+  private final StateFile<SavedReport> reportFile;
   private final BackupDirectory directory;
 
   private final SiteBudget budget = SiteBudget.ofBackups();
@@ -57,22 +58,18 @@ final class BackupExchange {
 
   BackupExchange(Region region, CoordinatorFiles files) {
     this.region = region;
-    this.reportFile = files.backupsOf(region.region()).resolve("report.json");
+    this.reportFile =
+        StateFile.shared(
+            files.backupsOf(region.region()).resolve("report.json"), SavedReport.class);
     this.directory = new BackupDirectory(files.backupsOf(region.region()));
 
-    this.savedReport = read(reportFile, region);
+    // A damaged file does no harm, because the site repeats its report.
+    this.savedReport =
+        reportFile
+            .readOrEmpty()
+            .filter(saved -> saved.principal().equals(region.principal()))
+            .map(SavedReport::report);
     this.report = savedReport;
-  }
-
-  private static Optional<BackupsChecked> read(Path file, Region region) {
-    try {
-      return JsonFile.read(file, SavedReport.class)
-          .filter(saved -> saved.principal().equals(region.principal()))
-          .map(SavedReport::report);
-    } catch (IOException e) {
-      // An unreadable file does no harm, because the site sends its report again.
-      return Optional.empty();
-    }
   }
 
   /** Keeps only the last message of each kind, so a flood needs no memory. */
@@ -105,7 +102,7 @@ final class BackupExchange {
         stored = signed(signers);
       }
       if (last.isPresent() && !last.equals(savedReport) && !stored.isEmpty()) {
-        JsonFile.write(reportFile, new SavedReport(region.principal(), last.get()));
+        reportFile.write(new SavedReport(region.principal(), last.get()));
         savedReport = last;
       }
     } catch (IOException e) {
@@ -125,7 +122,9 @@ final class BackupExchange {
         && backup.signer().equals(signers.signers().get(backup.label().series()));
   }
 
-  /** Stores a requested key ring backup, and returns whether it did. Only the ring in use is accepted, so a site can neither invent rings nor displace an older ring's backup.
+  /**
+   * Stores a requested key ring backup, and returns whether it did. Only the ring in use is
+   * accepted, so a site can neither invent rings nor displace an older ring's backup.
    */
   private boolean store(
       KeyRingSaved saved, Optional<KeyRingId> ringId, BackupSigners signers, BackupTime time)
@@ -216,7 +215,10 @@ final class BackupExchange {
     return Optional.empty();
   }
 
-  /** Whether the site needs the newest backup. Without a change, a large backup is sent less often, so that an idle site stays cheap. */
+  /**
+   * Whether the site needs the newest backup. Without a change, a large backup is sent less often,
+   * so that an idle site stays cheap.
+   */
   private static boolean needs(RegionBackups facts, Stored newest) {
     long seconds =
         Math.max(BackupTime.DAILY.toSeconds(), newest.backup().size() / IDLE_BYTES_PER_SECOND);

@@ -131,7 +131,7 @@ record BackupFacts(
   }
 
   private MachineBackupJson byHolders(Row row) {
-    if (copy.isPresent() && copied().isEmpty()) {
+    if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
     // An oversized backup is unsent even if a branch has an equivalent one, which is not renewed.
@@ -148,7 +148,16 @@ record BackupFacts(
     if (branches().findAny().isEmpty()) {
       return row.in(BackupState.LOCAL, "the cluster has only one machine");
     }
-    return row.in(BackupState.UNSENT, ClusterBackups.NOT_RECEIVED);
+    return row.in(BackupState.UNSENT, "no branch has received it yet");
+  }
+
+  /** Whether neither the backup directory nor its size keeps the newest backup from being safe. */
+  boolean isReadyForBranches() {
+    return !awaitsDirectory() && excess.isEmpty();
+  }
+
+  private boolean awaitsDirectory() {
+    return copy.isPresent() && copied().isEmpty();
   }
 
   /** The result of copying the newest backup to the user's backup directory. */
@@ -174,7 +183,8 @@ record BackupFacts(
 
   private MachineBackupJson region(
       RegionBackups region, MachineBackupJson headOffice, BackupTime time) {
-    // A key ring on the head office's machine is stored elsewhere only within that machine's backup.
+    // A key ring on the head office's machine is stored elsewhere only within that machine's
+    // backup.
     boolean isInside = region.isLocal() || region.report().isEmpty();
     List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
     Row row =

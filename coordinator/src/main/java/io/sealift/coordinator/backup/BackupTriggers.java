@@ -3,7 +3,6 @@ package io.sealift.coordinator.backup;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.KeyAlias;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.protocol.message.StrictJson;
@@ -33,7 +33,10 @@ import java.util.stream.Stream;
 final class BackupTriggers {
   private BackupTriggers() {}
 
-  /** Returns the entities that trigger a backup when they change. Only collects references, because it runs under the lock of the cluster's state. */
+  /**
+   * Returns the entities that trigger a backup when they change. Only collects references, because
+   * it runs under the lock of the cluster's state.
+   */
   static List<Entity> entities(ClusterState state) {
     return Stream.<Collection<? extends Entity>>of(
             state.all(Account.class, Account.KIND),
@@ -50,7 +53,10 @@ final class BackupTriggers {
         .toList();
   }
 
-  /** Hashes the relevant state for a backup's label. The secrets in the parts make the hash unguessable.
+  /**
+   * Hashes the relevant state for a backup's label. The secrets in the parts make the hash
+   * unguessable.
+   *
    * @param request changes each time that an administrator asks for a backup
    */
   static String state(

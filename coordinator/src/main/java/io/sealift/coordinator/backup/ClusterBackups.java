@@ -48,8 +48,6 @@ import java.util.stream.Stream;
  * Thread-safe; has a thread.
  */
 public final class ClusterBackups implements AutoCloseable {
-  /** Why the backup of the head office is unsent while no branch takes it. */
-  public static final String NOT_RECEIVED = "no branch has received it yet";
 
   private static final Duration STEP = Duration.ofMillis(500);
 
@@ -96,7 +94,10 @@ public final class ClusterBackups implements AutoCloseable {
   private Set<String> ownBoots = Set.of();
   private long steps;
 
-  /** Creates the service without starting it. {@code directory} gets a copy of each backup of the head office. */
+  /**
+   * Creates the service without starting it. {@code directory} gets a copy of each backup of the
+   * head office.
+   */
   public ClusterBackups(
       CoordinatorFiles files,
       Optional<Path> directory,
@@ -259,7 +260,9 @@ public final class ClusterBackups implements AutoCloseable {
     }
     joiningKeys().expire(time.now());
     Optional<DirectoryCopy.Result> copied =
-        isConfirmed && !stored.isEmpty() ? copy.map(directory -> directory.update(stored.get(0), time)) : Optional.empty();
+        isConfirmed && !stored.isEmpty()
+            ? copy.map(directory -> directory.update(stored.get(0), time))
+            : Optional.empty();
     end(
         new BackupFacts(
             Optional.of(recovery),
@@ -331,6 +334,11 @@ public final class ClusterBackups implements AutoCloseable {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
+  /** Whether an unsent backup of the head office only waits for a branch to receive it. */
+  public boolean isReadyForBranches() {
+    return facts.isReadyForBranches();
+  }
+
   /** The backup files that the last round found. */
   public List<BackupApi.BackupFileJson> files() {
     return facts.files();
@@ -340,8 +348,11 @@ public final class ClusterBackups implements AutoCloseable {
     return facts.find(backupId);
   }
 
-  /** Reads the recovery file uncached, because a local command may just have written it.
- * @throws RefusedException with {@code CONFLICT} if it cannot be read */
+  /**
+   * Reads the recovery file uncached, because a local command may just have written it.
+   *
+   * @throws RefusedException with {@code CONFLICT} if it cannot be read
+   */
   public Optional<RecoveryFile> recovery() {
     try {
       return RecoveryFile.read(files);
@@ -350,8 +361,11 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  /** Updates the recovery file. The function gets the current content, and may throw.
- * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written */
+  /**
+   * Updates the recovery file. The function gets the current content, and may throw.
+   *
+   * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written
+   */
   public synchronized void changeRecovery(Function<Optional<RecoveryFile>, RecoveryFile> change) {
     try {
       RecoveryFile changed = change.apply(recovery());

@@ -3,19 +3,19 @@ package io.sealift.coordinator.backup;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.ClusterId;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.Stored;
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +39,9 @@ final class OwnBackups {
   /** The debounce delay after a change, so that several commands in a row share one backup. */
   private static final Duration DELAY = Duration.ofSeconds(10);
 
-  /** A standby waits longer, because the owner's backup usually appears in their shared directory. */
+  /**
+   * A standby waits longer, because the owner's backup usually appears in their shared directory.
+   */
   private static final Duration STANDBY_DELAY = Duration.ofMinutes(2);
 
   /** A pause follows each backup, so that those of a large journal take at most 5 % of the time. */
@@ -97,7 +99,10 @@ final class OwnBackups {
     return Optional.of(heaviest);
   }
 
-  /** Writes a backup if one is due. After an error, {@link #failure} returns the reason until a backup succeeds. */
+  /**
+   * Writes a backup if one is due. After an error, {@link #failure} returns the reason until a
+   * backup succeeds.
+   */
   void update(
       RecoveryFile recovery,
       List<RegionBackups> regions,
@@ -138,10 +143,13 @@ final class OwnBackups {
     }
   }
 
-  /** Returns a random id of the last manual request. It is part of the state's hash, so a requested backup counts as safe only when another machine has that very backup. */
+  /**
+   * Returns a random id of the last manual request. It is part of the state's hash, so a requested
+   * backup counts as safe only when another machine has that very backup.
+   */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {
-      JsonFile.write(requestFile, UUID.randomUUID());
+      StateFile.shared(requestFile, UUID.class).write(UUID.randomUUID());
     }
     return Files.exists(requestFile) ? Files.readAllBytes(requestFile) : new byte[0];
   }
@@ -202,7 +210,10 @@ final class OwnBackups {
         .findFirst();
   }
 
-  /** Names the backup series by the journal's creation time. A restore continues the series, and a cluster that started empty begins a new one. */
+  /**
+   * Names the backup series by the journal's creation time. A restore continues the series, and a
+   * cluster that started empty begins a new one.
+   */
   private static String series(ClusterState state) {
     return "begun-"
         + state

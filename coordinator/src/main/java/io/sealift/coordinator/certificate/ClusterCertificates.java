@@ -1,6 +1,7 @@
 package io.sealift.coordinator.certificate;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
@@ -37,7 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -65,7 +66,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private final ClusterView view;
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
-  private final List<Supplier<Map<String, X509Certificate>>> others = new CopyOnWriteArrayList<>();
+  private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
   private final Schedule timer = new Schedule("certificates");
   private final SiteBudget renewals = SiteBudget.ofChanges();
   private final SiteBudget faults = SiteBudget.ofFaults();
@@ -86,8 +87,11 @@ public final class ClusterCertificates implements AutoCloseable {
     return authority;
   }
 
-  /** Returns the settings of the certificate authority.
- * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority */
+  /**
+   * Returns the settings of the certificate authority.
+   *
+   * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
+   */
   public AuthoritySettings requireAuthority() {
     return authority.orElseThrow(
         () ->
@@ -100,8 +104,11 @@ public final class ClusterCertificates implements AutoCloseable {
     return kafka;
   }
 
-  /** Issues the Kafka client certificate of an account's producer.
- * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority */
+  /**
+   * Issues the Kafka client certificate of an account's producer.
+   *
+   * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
+   */
   public KafkaCredentials forProducer(AccountId account, String accessKeyId) {
     Instant now = clock.instant();
     CertificateDirectory directory = requireAuthority().at(now);
@@ -126,7 +133,8 @@ public final class ClusterCertificates implements AutoCloseable {
    * Watches the certificates of the brokers, and this coordinator's own for Kafka. With the
    * authority, renews them first.
    *
-   * @throws IOException if the coordinator's certificate has expired, or the authority cannot be read
+   * @throws IOException if the coordinator's certificate has expired, or the authority cannot be
+   *     read
    */
   public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
     startRenewals();
@@ -134,10 +142,9 @@ public final class ClusterCertificates implements AutoCloseable {
         .ifPresent(
             own -> {
               CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt);
-              watch(() -> Map.of("the coordinator for Kafka", own.current()));
+              watch(Holder.KAFKA_CLIENT, own::current);
             });
     brokers = Optional.of(BrokerCertificates.start(settings, meters, clock));
-    watch(brokers.get()::shown);
   }
 
   public void watchApiFiles(Supplier<Optional<String>> problem) {
@@ -149,9 +156,9 @@ public final class ClusterCertificates implements AutoCloseable {
     return apiFiles.get();
   }
 
-  /** Adds certificates to watch, keyed by the display names of their holders. */
-  public void watch(Supplier<Map<String, X509Certificate>> certificates) {
-    others.add(certificates);
+  /** Watches a certificate of this coordinator. */
+  public void watch(Holder holder, Supplier<X509Certificate> certificate) {
+    ownCertificates.put(holder, certificate);
   }
 
   /**
@@ -242,21 +249,30 @@ public final class ClusterCertificates implements AutoCloseable {
    * earliest one.
    */
   public List<CertificateJson> list() {
-    List<CertificateJson> all = new ArrayList<>();
-    others.forEach(
-        source ->
-            source
-                .get()
-                .forEach(
-                    (holder, certificate) -> all.add(json(holder, Optional.empty(), certificate))));
+    return watched().stream().map(WatchedCertificate::json).toList();
+  }
+
+  /** Like {@link #list}, with the kind of each holder. */
+  public List<WatchedCertificate> watched() {
+    List<WatchedCertificate> all = new ArrayList<>();
+    ownCertificates.forEach(
+        (holder, own) -> all.add(describe(holder, holder.words(), Optional.empty(), own.get())));
+    brokers
+        .map(BrokerCertificates::shown)
+        .orElse(Map.of())
+        .forEach((name, shown) -> all.add(describe(Holder.BROKER, name, Optional.empty(), shown)));
     for (AgentCertificates.Held held : agents.earliest()) {
       RegionId region = held.agent().region();
       if (view.read(state -> state.regions().contains(region))) {
-        all.add(json(holder(held.agent()), Optional.of(region), held.certificate()));
+        all.add(
+            describe(Holder.AGENT, holder(held.agent()), Optional.of(region), held.certificate()));
       }
     }
     all.sort(
-        Comparator.comparing(CertificateJson::expiresAt).thenComparing(CertificateJson::holder));
+        Comparator.comparing(
+            WatchedCertificate::json,
+            Comparator.comparing(CertificateJson::expiresAt)
+                .thenComparing(CertificateJson::holder)));
     return all;
   }
 
@@ -264,8 +280,8 @@ public final class ClusterCertificates implements AutoCloseable {
     return "agent %s of region %s".formatted(agent.agentId(), agent.region());
   }
 
-  private CertificateJson json(
-      String holder, Optional<RegionId> region, X509Certificate certificate) {
+  private WatchedCertificate describe(
+      Holder holder, String name, Optional<RegionId> region, X509Certificate certificate) {
     Instant now = clock.instant();
     Optional<AuthoritySettings> renewer = authority.filter(own -> renews(own.at(now), certificate));
     Duration warning =
@@ -281,13 +297,15 @@ public final class ClusterCertificates implements AutoCloseable {
             .filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0)
             .orElse(Expiry.WARNING);
     Instant end = Expiry.of(certificate);
-    return new CertificateJson(
+    return new WatchedCertificate(
         holder,
-        region,
-        end,
-        end.minus(warning),
-        renewer.isPresent(),
-        end.isBefore(now.plus(warning)));
+        new CertificateJson(
+            name,
+            region,
+            end,
+            end.minus(warning),
+            renewer.isPresent(),
+            end.isBefore(now.plus(warning))));
   }
 
   private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {

@@ -22,7 +22,6 @@ import io.sealift.coordinator.decision.scrub.Scrubs;
 import io.sealift.coordinator.decision.scrub.SnapshotChecks;
 import io.sealift.coordinator.decision.version.NameVisits;
 import io.sealift.coordinator.decision.version.Replicator;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.NameId;
@@ -30,6 +29,7 @@ import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentName;
 import io.sealift.model.IdSource;
@@ -96,13 +96,19 @@ public final class JobDecider {
     new RegionDecider(context(changes, now)).reconcile();
   }
 
-  /** Starts the term of a new owner of the engine, and must be that owner's first decision. See {@link LostState#startTerm}. */
+  /**
+   * Starts the term of a new owner of the engine, and must be that owner's first decision. See
+   * {@link LostState#startTerm}.
+   */
   public void startTerm(
       Changes changes, JournalPosition marked, String coordinatorId, Instant now) {
     new LostState(context(changes, now)).startTerm(marked, coordinatorId);
   }
 
-  /** Checks the journal position that a site has seen, to detect lost journal records. Must be called before the engine accepts the agent's registration that carries the position. */
+  /**
+   * Checks the journal position that a site has seen, to detect lost journal records. Must be
+   * called before the engine accepts the agent's registration that carries the position.
+   */
   public void positionShown(Changes changes, RegionId region, SignedPosition seen, Instant now) {
     if (new LostState(context(changes, now)).shown(region, seen)) {
       // The detected loss has removed all tasks and paused all rules, so the caches are stale.
@@ -133,7 +139,10 @@ public final class JobDecider {
     return new RequestDecider(context(changes, now), account, sent).copy(request);
   }
 
-  /** Decides a cancel request from Kafka. The caller has verified the signature and the scope of the access key. */
+  /**
+   * Decides a cancel request from Kafka. The caller has verified the signature and the scope of the
+   * access key.
+   */
   public RequestVerdict cancel(
       Changes changes,
       AccountId account,
@@ -199,7 +208,10 @@ public final class JobDecider {
     }
   }
 
-  /** Records that an attempt is alive. Returns false if the task belongs to another region than the report. */
+  /**
+   * Records that an attempt is alive. Returns false if the task belongs to another region than the
+   * report.
+   */
   private boolean heard(Changes changes, TaskHead head) {
     if (isOfAnotherRegion(changes.state(), head)) {
       changes.fence();
@@ -245,7 +257,10 @@ public final class JobDecider {
     visits.add(agent.region());
   }
 
-  /** Retries the tasks that wait for this region's upgrade. Must be called when an unknown agent registers, as happens after an upgrade of the agent or of this coordinator. */
+  /**
+   * Retries the tasks that wait for this region's upgrade. Must be called when an unknown agent
+   * registers, as happens after an upgrade of the agent or of this coordinator.
+   */
   public void agentJoined(Changes changes, RegionId region, Instant now) {
     new TaskWaits(context(changes, now)).agentJoined(region);
   }
@@ -259,7 +274,10 @@ public final class JobDecider {
     due(changes, now, subject -> false).forEach(decision -> decision.work().run());
   }
 
-  /** Resets the data that is kept outside the state. Must be called after a whole batch of decisions was undone. */
+  /**
+   * Resets the data that is kept outside the state. Must be called after a whole batch of decisions
+   * was undone.
+   */
   public void undone() {
     liveness.followAnew();
     shares.forget();

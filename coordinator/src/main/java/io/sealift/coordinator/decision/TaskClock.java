@@ -5,7 +5,6 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.AcceptedRequest;
-import io.sealift.coordinator.state.ArchivedWork;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
@@ -13,6 +12,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRate;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -113,14 +113,16 @@ record TaskClock(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether a segment task must return to the queue: the bandwidth calendar has turned its region off, or the region's rate has fallen so far that the task's ticket has expired.
+   * Whether a segment task must return to the queue: the bandwidth calendar has turned its region
+   * off, or the region's rate has fallen so far that the task's ticket has expired.
    */
   private boolean exceedsRate(CopyTask task) {
     RegionRate rate = RegionRate.of(state(), task.region());
     boolean wasTooSlow =
         task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
     return task.work() instanceof CopyTask.Segment
-        && (rate.isOff() || (wasTooSlow && !rate.hasRoom(state(), Integer.MAX_VALUE)));
+        && (rate.isOff()
+            || (wasTooSlow && !state().segmentQueue().hasRoom(rate, Integer.MAX_VALUE)));
   }
 
   /**

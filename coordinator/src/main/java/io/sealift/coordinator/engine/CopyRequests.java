@@ -6,7 +6,7 @@ import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.RequestVerdict;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RequestToken;
 import io.sealift.protocol.api.Reason;
@@ -109,7 +109,7 @@ final class CopyRequests {
       Refusal refusal,
       Instant now) {
     // Names the token only for a signed request. Otherwise a forged request could make another
-// sender's token look refused.
+    // sender's token look refused.
     Optional<RequestToken> token =
         account.flatMap(signer -> RequestOutline.of(record.value()).token());
     decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);

@@ -10,8 +10,6 @@ import io.sealift.coordinator.decision.message.Directives;
 import io.sealift.coordinator.decision.message.TaskMessages;
 import io.sealift.coordinator.decision.message.TaskTickets;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
@@ -20,6 +18,8 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -80,8 +80,8 @@ public final class EffectMessages {
   }
 
   /**
-   * Gives the administrator a new access key if the batch has detected lost journal records. The old key must not
-   * confirm the loss, because a lost decision may have disabled it.
+   * Gives the administrator a new access key if the batch has detected lost journal records. The
+   * old key must not confirm the loss, because a lost decision may have disabled it.
    */
   void afterLoss(Changes changes) {
     Optional<String> loss = Restore.unconfirmedLoss(changes.state());
@@ -138,9 +138,9 @@ public final class EffectMessages {
   }
 
   /**
-   * Returns the directives that announce a region's removal, or that clear an earlier one. If the name is added again, the new agents must not find
-   * the old store, key ring or limit. Nor must a new machine find the store of the one that it
-   * replaces.
+   * Returns the directives that announce a region's removal, or that clear an earlier one. If the
+   * name is added again, the new agents must not find the old store, key ring or limit. Nor must a
+   * new machine find the store of the one that it replaces.
    */
   private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
     RegionId id = region.region();
@@ -204,7 +204,10 @@ public final class EffectMessages {
     return messages;
   }
 
-  /** Returns the decision that emits progress events. They share the transactions of the other events, so that no progress event follows the end of its target. */
+  /**
+   * Returns the decision that emits progress events. They share the transactions of the other
+   * events, so that no progress event follows the end of its target.
+   */
   Decision progress(Changes changes, Instant now) {
     return Decision.repeated("progress events", () -> events.addProgress(changes, now));
   }

@@ -5,9 +5,9 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.RecordAge;
@@ -162,7 +162,8 @@ final class EngineInputs {
 
   /**
    * Makes the next try of a refused batch ignore the commands that have missed their deadlines, and
-   * returns whether there are any. The check uses the current estimate of the brokers' time, because their clock may have been corrected between two appends.
+   * returns whether there are any. The check uses the current estimate of the brokers' time,
+   * because their clock may have been corrected between two appends.
    */
   boolean dropLate() {
     Instant now = brokerTime.instant();
@@ -259,7 +260,10 @@ final class EngineInputs {
     }
   }
 
-  /** Whether the report advances work that users have requested. Such a report needs no budget, because that work bounds its effects. */
+  /**
+   * Whether the report advances work that users have requested. Such a report needs no budget,
+   * because that work bounds its effects.
+   */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
     if (message instanceof ReportMessage.KeyChanged changed) {
       return state.operation(changed.head().jobId()).isPresent();
@@ -281,10 +285,12 @@ final class EngineInputs {
     AgentMessage message = agents.decode(record);
     if (message instanceof AgentMessage.AgentRegistered agent) {
       var seen = agent.seen();
-// Rate-limited, because each forged position costs a signature check.
-if (seen.isPresent() && JournalRevision.history(changes.state()).lacks(seen.get().position()) && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
-decider.positionShown(changes, agent.region(), seen.get(), now);
-}
+      // Rate-limited, because each forged position costs a signature check.
+      if (seen.isPresent()
+          && JournalRevision.history(changes.state()).lacks(seen.get().position())
+          && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
+        decider.positionShown(changes, agent.region(), seen.get(), now);
+      }
     }
     if (message instanceof AgentMessage.StoreOffered offer) {
       unasked(offer, changes, () -> decider.storeOffered(changes, offer, now));
@@ -305,7 +311,10 @@ decider.positionShown(changes, agent.region(), seen.get(), now);
     }
   }
 
-  /** Decides an unsolicited message if its region has budget left, and charges the region for the bytes that the decision writes to the journal. */
+  /**
+   * Decides an unsolicited message if its region has budget left, and charges the region for the
+   * bytes that the decision writes to the journal.
+   */
   private void unasked(RegionMessage message, Changes changes, Runnable decision) {
     Changes.Mark before = changes.mark();
     if (pays(message, 0, changes)) {

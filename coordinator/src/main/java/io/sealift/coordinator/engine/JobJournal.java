@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.protocol.message.JournalPosition;
 import java.util.Map;
@@ -18,7 +18,8 @@ public interface JobJournal extends AutoCloseable {
    * generation.
    *
    * @return the state at the time of the claim
-   * @throws JournalLostException if another owner claims the journal at the same time, or Kafka fails; an {@link UnusableJournalException} if records are lost or need a newer release
+   * @throws JournalLostException if another owner claims the journal at the same time, or Kafka
+   *     fails; an {@link UnusableJournalException} if records are lost or need a newer release
    */
   Claimed claim(String coordinatorId) throws JournalLostException;
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.TraceParent;
 import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,10 @@ final class JobTraces {
         .or(() -> state.operation(id).flatMap(Operation::trace));
   }
 
-  /** Derives a trace from the id of a job that no request has started, so that every coordinator computes the same one. */
+  /**
+   * Derives a trace from the id of a job that no request has started, so that every coordinator
+   * computes the same one.
+   */
   private static TraceParent derivedFrom(String jobId) {
     String hash = Hashes.sha256Hex(jobId.getBytes(StandardCharsets.UTF_8));
     return new TraceParent(hash.substring(0, 32), hash.substring(32, 48), false);

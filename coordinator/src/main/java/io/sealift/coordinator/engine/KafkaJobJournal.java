@@ -1,9 +1,9 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.engine.JobJournal.Claimed;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.LoneConsumer;
@@ -181,7 +181,7 @@ public final class KafkaJobJournal implements JobJournal {
     List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(journaled(records));
     messages.addAll(outbox.messages());
     // Checks the deadline before the transaction begins, because an abort is unsafe: a stalled
-// broker can lose the abort marker, and the next commit would include the aborted records.
+    // broker can lose the abort marker, and the next commit would include the aborted records.
     if (time().isAfter(outbox.deadline())) {
       throw new AppendRefusedException("a command has missed its deadline", null);
     }
@@ -266,7 +266,7 @@ public final class KafkaJobJournal implements JobJournal {
       lastAppended = at.offset();
       datedMillis = at.timestamp();
       // Uses the transaction's start, because a broker with a slow disk responds long after it has
-// set the record's timestamp.
+      // set the record's timestamp.
       datedAtNanos = begin;
     }
   }

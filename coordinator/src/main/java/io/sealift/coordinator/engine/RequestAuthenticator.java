@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
@@ -21,7 +21,8 @@ public interface RequestAuthenticator {
       throws MessageFormatException;
 
   /**
-   * Thrown if the signature is valid, but the access key may not make this request now. If the key lacks a right, the cause is a {@code RefusedException}.
+   * Thrown if the signature is valid, but the access key may not make this request now. If the key
+   * lacks a right, the cause is a {@code RefusedException}.
    */
   final class Denied extends MessageFormatException {
     private final String account;

@@ -2,8 +2,8 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.net.kafka.Topics;
@@ -56,7 +56,10 @@ public final class UserEvents {
     return records;
   }
 
-  /** Removes the hash of the record's key from the refusal of an unauthenticated request. All producers can read that refusal, and could guess a request token from the hash. */
+  /**
+   * Removes the hash of the record's key from the refusal of an unauthenticated request. All
+   * producers can read that refusal, and could guess a request token from the hash.
+   */
   private static JobEventMessage withoutKey(JobEventMessage refusal) {
     Map<String, Object> data = new HashMap<>(refusal.data());
     data.keySet().retainAll(Set.of("partition", "offset", "code", "reason"));

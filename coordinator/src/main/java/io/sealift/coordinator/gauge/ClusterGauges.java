@@ -7,12 +7,12 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -130,7 +130,8 @@ public final class ClusterGauges {
           .snapshots()
           .forEach(
               disk ->
-                  running.merge(target.region(), RegionTraffic.uncounted(state, disk), Long::sum));
+                  running.merge(
+                      target.region(), state.segments().uncountedTraffic(disk), Long::sum));
     }
     for (RegionId region : state.regions()) {
       RegionTraffic ended = RegionTraffic.of(state, region);
@@ -168,7 +169,9 @@ public final class ClusterGauges {
     rows.between(SiteMetricNames.PROBLEM_AGE, tags, problem.since(), now);
   }
 
-  /** Counts the problems by code and severity. Zeros are exported too, so that alerts can resolve. */
+  /**
+   * Counts the problems by code and severity. Zeros are exported too, so that alerts can resolve.
+   */
   private void addProblems(List<Problem> problems) {
     for (ProblemCode code : ProblemCode.values()) {
       for (Problem.Severity severity : Problem.Severity.values()) {

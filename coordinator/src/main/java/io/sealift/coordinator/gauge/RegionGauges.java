@@ -4,11 +4,11 @@ import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.RegionViews;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.api.KeyRingCondition;
@@ -114,7 +114,8 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     rows.count(MetricNames.HOLDS, tags, state.counts().holds(region));
     rows.count(MetricNames.SNAPSHOTS_DAMAGED, tags, state.health().damaged(region).size());
     Scrub scrub = Scrub.of(state, region);
-    Instant next = scrub.dueAt(state).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
+    Instant next =
+        state.health().dueAt(scrub).map(due -> due.plusSeconds(scrub.everySeconds())).orElse(now);
     rows.between(MetricNames.SCRUB_LATE, tags, next, now);
   }
 

@@ -3,16 +3,16 @@ package io.sealift.coordinator.gauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.RuleScan;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
-import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.time.Instant;
@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 
 /** Gauges of the regions and hosts that lack a version. Used by one thread at a time. */
 final class VersionGauges {
-  /** The limit of series that name a missing version, for regions and for hosts each. The counts per region are not limited. */
+  /**
+   * The limit of series that name a missing version, for regions and for hosts each. The counts per
+   * region are not limited.
+   */
   private static final int MAX_NAMED = 200;
 
   /** A region or a host lacks this version. The host is empty for the region itself. */
@@ -92,7 +95,10 @@ final class VersionGauges {
     addOldest(hosts, now);
   }
 
-  /** Adds a series for each of the oldest missing versions. Skips duplicates, which occur if a host keeps one image in several places. */
+  /**
+   * Adds a series for each of the oldest missing versions. Skips duplicates, which occur if a host
+   * keeps one image in several places.
+   */
   private void addOldest(List<Gap> gaps, Instant now) {
     Set<Tags> named = new HashSet<>();
     for (Gap gap : gaps.stream().sorted(Comparator.comparing(Gap::since)).toList()) {
@@ -121,7 +127,7 @@ final class VersionGauges {
       NamedVersions named, RegionId region, List<VersionId> wanted) {
     Predicate<VersionId> lacks = version -> !named.lacking(version, List.of(region)).isEmpty();
     Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
-    if (oldest.isEmpty() || Region.unjoinedOnRouteTo(named.state(), region).isPresent()) {
+    if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
       return Optional.empty();
     }
     // The newest version counts before its release too, because the release waits for this region.
@@ -132,7 +138,9 @@ final class VersionGauges {
     return Optional.of(new Backlog(region, oldest.get(), latest));
   }
 
-  /** Finds a rollback that an absent region has missed, so that it may serve a withdrawn version. */
+  /**
+   * Finds a rollback that an absent region has missed, so that it may serve a withdrawn version.
+   */
   private static Optional<Backlog> missedRollback(NamedVersions named, RegionId region) {
     Optional<Instant> unheard =
         RegionAbsence.of(named.state(), region)
@@ -152,15 +160,14 @@ final class VersionGauges {
                                 .filter(Image::isFinished)
                                 .isPresent());
     if (!hasWithdrawn) {
-return Optional.empty();
-}
-return unheard
-        .map(
-            since ->
-                new Backlog(
-                    region,
-                    since,
-                    named.latest().map(latest -> new Gap(region, "", latest.id(), since))));
+      return Optional.empty();
+    }
+    return unheard.map(
+        since ->
+            new Backlog(
+                region,
+                since,
+                named.latest().map(latest -> new Gap(region, "", latest.id(), since))));
   }
 
   /** The time of the name's last decision. A decision's sequence number is its epoch second. */

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
@@ -17,7 +16,7 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Adds the backup problems. {@code branches} are the regions that could keep the head office's backup. */
+  /** Adds the problems. An unsent backup of the head office waits for one of the branches. */
   static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
@@ -69,7 +68,9 @@ final class BackupChecks {
     return Optional.empty();
   }
 
-  /** Matches the site's findings with these codes or about its keys, as its backup is its key ring. */
+  /**
+   * Matches the site's findings with these codes or about its keys, as its backup is its key ring.
+   */
   private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
@@ -82,17 +83,19 @@ final class BackupChecks {
         .orElse(Causes.NONE);
   }
 
-  /** Reports unsent, local or disabled backups once for the cluster, because a region is in these states only when the head office is. */
+  /**
+   * Reports unsent, local or disabled backups once for the cluster, because a region is in these
+   * states only when the head office is.
+   */
   private static Optional<Finding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {
     if (headOffice.state().is(BackupState.UNSENT)) {
       Finding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
-      if (headOffice.reason().equals(Optional.of(ClusterBackups.NOT_RECEIVED))) {
-        branches.forEach(
-            branch ->
-                unsent.causedBy(
-                    Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
-      }
+
+      branches.forEach(
+          branch ->
+              unsent.causedBy(
+                  Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
     if (headOffice.state().is(BackupState.LOCAL)) {

@@ -1,11 +1,12 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.query.FollowerStates;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.FollowApi.FollowerState;
@@ -27,7 +28,8 @@ final class HostChecks {
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * Since when each host is behind, by its key and version, in {@code EngineTime}. A restart of the coordinator only delays a problem.
+   * Since when each host is behind, by its key and version, in {@code EngineTime}. A restart of the
+   * coordinator only delays a problem.
    */
   private Map<String, Instant> behindSince = Map.of();
 
@@ -43,7 +45,7 @@ final class HostChecks {
           .isEmpty()) {
         continue;
       }
-      FollowerState now = host.lastKnownState(state);
+      FollowerState now = FollowerStates.lastKnownState(state, host);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
       // A host's time stops while its site is absent, so an absence starts or ends no problem.
@@ -95,10 +97,13 @@ final class HostChecks {
     return hosts.size() > 1 ? hosts.size() + " hosts" : "host " + hosts.get(0).report().host();
   }
 
-  /** Reports hosts with a withdrawn version, including the hosts of an absent site. Otherwise a site could hide them by going silent. */
+  /**
+   * Reports hosts with a withdrawn version, including the hosts of an absent site. Otherwise a site
+   * could hide them by going silent.
+   */
   private static void checkWithdrawn(ClusterState state, List<Finding> found) {
     state.all(Follower.class, Follower.KIND).stream()
-        .filter(host -> host.hasWithdrawn(state))
+        .filter(host -> FollowerStates.hasWithdrawn(state, host))
         .filter(
             host ->
                 new NamedVersions(state, host.nameId(), host.account())
@@ -123,7 +128,7 @@ final class HostChecks {
             .formatted(who(report, hosts), image, report.version().orElseThrow());
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Remedy remedy =
-        report.hasTimer() && first.lastKnownState(state) != FollowerState.SILENT
+        report.hasTimer() && FollowerStates.lastKnownState(state, first) != FollowerState.SILENT
             ? Remedy.of("to see all hosts", "image list", image)
             : gone.remedy("make a pass on the host; or, if it is gone");
     return forTheirAccount(
@@ -152,7 +157,7 @@ final class HostChecks {
   private static Finding finding(ClusterState state, List<Follower> hosts) {
     Optional<Follower> lacking =
         hosts.stream()
-            .filter(host -> host.lastKnownState(state) == FollowerState.BEHIND)
+            .filter(host -> FollowerStates.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
     Follower first = lacking.orElse(hosts.get(0));
     HostReport report = first.report();
@@ -161,7 +166,7 @@ final class HostChecks {
     String subject = first.account() + "/" + image;
     var gone = new FollowApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     Finding finding;
-    if (first.lastKnownState(state) == FollowerState.SILENT) {
+    if (FollowerStates.lastKnownState(state, first) == FollowerState.SILENT) {
       String message =
           "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
       finding =
@@ -213,7 +218,9 @@ final class HostChecks {
     Follower first = hosts.get(0);
     NameId nameId = first.nameId();
     String image = imageOf(first);
-return finding.ownedBy(first.account(), image.equals(nameId.name()) ? Optional.of(image) : Optional.empty())
+    return finding
+        .ownedBy(
+            first.account(), image.equals(nameId.name()) ? Optional.of(image) : Optional.empty())
         .shownTo(
             caller ->
                 caller.account().equals(first.account())

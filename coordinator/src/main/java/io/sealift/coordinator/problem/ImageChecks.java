@@ -4,13 +4,13 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.RegionId;
@@ -126,7 +126,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
         : String.join(", ", first);
   }
 
-  /** Whether a lost image is still needed. False for an expired or withdrawn version, and for one that the region has got again. */
+  /**
+   * Whether a lost image is still needed. False for an expired or withdrawn version, and for one
+   * that the region has got again.
+   */
   private boolean isMissed(Image lost) {
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)
@@ -197,7 +200,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
                     "NEW_NAME")));
   }
 
-  /** Creates a finding for the images' owner. Scoped keys do not see it, because the images may be outside their scope. */
+  /**
+   * Creates a finding for the images' owner. Scoped keys do not see it, because the images may be
+   * outside their scope.
+   */
   private static Finding owned(
       ProblemCode code, RegionId region, AccountId owner, String what, List<Image> images) {
     String names =

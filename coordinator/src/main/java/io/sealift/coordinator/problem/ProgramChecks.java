@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.release.ProgramRelease;
@@ -18,7 +18,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds sites and hosts with a Sealift release that does not fit the head office's. They are grouped into few problems, because one upgrade can affect thirty machines at once.
+/**
+ * Finds sites and hosts with a Sealift release that does not fit the head office's. They are
+ * grouped into few problems, because one upgrade can affect thirty machines at once.
  */
 final class ProgramChecks {
   private static final int MOST_NAMED = 3;

@@ -3,12 +3,12 @@ package io.sealift.coordinator.problem;
 import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionViews;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyProtectionJson;
 import io.sealift.protocol.api.KeyRingCondition;
@@ -119,13 +119,18 @@ record RegionChecks(
                         : Causes.NONE))
         .wordedBelow(
             cause ->
-                region.agents() == 0 ? Optional.of(region.region() + " is behind: releases, rollbacks and disabled keys do not reach it")
+                region.agents() == 0
+                    ? Optional.of(
+                        region.region()
+                            + " is behind: releases, rollbacks and disabled keys do not reach it")
                     : Optional.empty())
         .since(behind.since())
         .warning();
   }
 
-  /** Reports two machines with one agent id. Either can be the clone, as it may have started first. */
+  /**
+   * Reports two machines with one agent id. Either can be the clone, as it may have started first.
+   */
   private void cloned(AgentMessage.IdClaimed second) {
     add(ProblemCode.AGENT_CLONED, "%s has a cloned machine")
         .detail(

@@ -2,20 +2,21 @@ package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.NameReader;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Blocked;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Remedy;
@@ -57,11 +58,17 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   }
 
   private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
-    List<RegionId> lacking = copies.named().lacking(version, copies.rule().awaited(state));
+    List<RegionId> lacking =
+        copies.named().lacking(version, AwaitedRegions.of(state, copies.rule()));
     Map<RegionId, Blocked> late = new TreeMap<>();
     List<RegionId> sources = holders(version, copies.named());
-    boolean areAllOffline = !sources.isEmpty() && sources.stream().allMatch(source -> RegionAbsence.of(state, source).isPresent());
-Optional<Blocked> noSource = areAllOffline ? Optional.of(new Blocked("each region that has it is offline", false)) : Optional.empty();
+    boolean areAllOffline =
+        !sources.isEmpty()
+            && sources.stream().allMatch(source -> RegionAbsence.of(state, source).isPresent());
+    Optional<Blocked> noSource =
+        areAllOffline
+            ? Optional.of(new Blocked("each region that has it is offline", false))
+            : Optional.empty();
     for (RegionId region : lacking) {
       copies.holdUp(version, region).or(() -> noSource).ifPresent(why -> late.put(region, why));
     }
@@ -74,10 +81,14 @@ Optional<Blocked> noSource = areAllOffline ? Optional.of(new Blocked("each regio
     Finding finding =
         ofRule(ProblemCode.RELEASE_BLOCKED, "waits for", version, late)
             .until(
-                ends.size() == late.size() ? ends.stream().max(Comparator.naturalOrder()) : Optional.empty())
+                ends.size() == late.size()
+                    ? ends.stream().max(Comparator.naturalOrder())
+                    : Optional.empty())
             .wordedBelow(
                 cause ->
-                    cause.code == ProblemCode.NO_AGENT ? Optional.of(version + " waits for it") : Optional.empty())
+                    cause.code == ProblemCode.NO_AGENT
+                        ? Optional.of(version + " waits for it")
+                        : Optional.empty())
             .remedy(Remedy.of("to release it now", "image release", version, "--force"));
     late.keySet().forEach(region -> finding.causedBy(whyLate(version, region, copies)));
     return Optional.of(finding);
@@ -104,7 +115,10 @@ Optional<Blocked> noSource = areAllOffline ? Optional.of(new Blocked("each regio
         .or(Restore.holds(state, region) ? Causes.any(ProblemCode.RESTORE_COMPARING) : Causes.NONE);
   }
 
-  /** Describes a rule that needs a user. An offline site is never its cause, because the rule stays stuck when the site returns. */
+  /**
+   * Describes a rule that needs a user. An offline site is never its cause, because the rule stays
+   * stuck when the site returns.
+   */
   private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, NamedVersions named) {
     Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
     Finding finding =

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,9 @@ final class SignatureChecks {
   }
 
   /**
-   * Reports imports that are held back as unsigned. Either a CI job has lost its signing key, or its access key is stolen. So releasing a later
-   * version does not end this problem, but disabling that access key does.
+   * Reports imports that are held back as unsigned. Either a CI job has lost its signing key, or
+   * its access key is stolen. So releasing a later version does not end this problem, but disabling
+   * that access key does.
    */
   private static Optional<Finding> refused(NamedVersions named) {
     List<Version> unsigned =
@@ -81,7 +82,9 @@ final class SignatureChecks {
             .remedy(remedy));
   }
 
-  /** Reports an unsigned latest version. It was released before the rule had its present keys, and a rollback may have returned to it.
+  /**
+   * Reports an unsigned latest version. It was released before the rule had its present keys, and a
+   * rollback may have returned to it.
    */
   private static Optional<Finding> latest(NamedVersions named) {
     return named

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The agents that were heard recently, and which of them should answer a roll call. */
 public final class LiveAgents extends AgentRegistry {
-  /** A region is away after this silence, which exceeds a restart of an agent or this coordinator. */
+  /**
+   * A region is away after this silence, which exceeds a restart of an agent or this coordinator.
+   */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
   private record Claim(IdClaimed message, Instant at, boolean isGranted) {
@@ -87,9 +89,9 @@ public final class LiveAgents extends AgentRegistry {
             .filter(heard -> isTaken && heard.at().isAfter(last.at))
             .map(heard -> heard.agent().ownEndpoint().orElse(heard.agent().controlEndpoint()));
     if (!isGranted && heldAt.isEmpty()) {
-return Optional.empty();
-}
-return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt));
+      return Optional.empty();
+    }
+    return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt));
   }
 
   /**
@@ -109,7 +111,10 @@ return Optional.of(new ClaimAnswered(claim.agentId(), claim.machine(), heldAt));
         .toList();
   }
 
-  /** Records a change of the engine's owner. It triggers roll calls, because the new owner knows only the agents that register from now on. */
+  /**
+   * Records a change of the engine's owner. It triggers roll calls, because the new owner knows
+   * only the agents that register from now on.
+   */
   public synchronized void engineClaimed(Instant now) {
     ownedSince = now;
   }

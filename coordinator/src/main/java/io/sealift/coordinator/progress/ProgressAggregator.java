@@ -1,10 +1,10 @@
 package io.sealift.coordinator.progress;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AttemptId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -37,10 +37,14 @@ public final class ProgressAggregator {
   private static final int MAX_ENDED = 1_000;
   private static final int ALMOST = 99;
 
-  /** An upload is abandoned after this time without a report. Reports stop when its client leaves. */
+  /**
+   * An upload is abandoned after this time without a report. Reports stop when its client leaves.
+   */
   private static final Duration UPLOAD_CLOSED = Duration.ofSeconds(15);
 
-  /** An upload is also abandoned after this time without progress, because a lost link closes no connection. The time allows for one block on a slow link.
+  /**
+   * An upload is also abandoned after this time without progress, because a lost link closes no
+   * connection. The time allows for one block on a slow link.
    */
   private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
 
@@ -178,7 +182,10 @@ public final class ProgressAggregator {
         percent, total, bytes, estimator.bytesPerSecond(), estimator.secondsFor(left));
   }
 
-  /** Sums the finished and the reported bytes. An upload has no tasks, so its agent reports each segment under a made-up task id. */
+  /**
+   * Sums the finished and the reported bytes. An upload has no tasks, so its agent reports each
+   * segment under a made-up task id.
+   */
   private static long bytesDone(
       ClusterState state, TargetCopy target, @Nullable Entry entry, Map<TaskId, Long> reported) {
     long bytes = state.work().bytesDone(target, task -> reported.getOrDefault(task, 0L));

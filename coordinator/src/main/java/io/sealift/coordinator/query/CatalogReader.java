@@ -3,13 +3,12 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -20,6 +19,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
@@ -151,14 +151,16 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     ImageProfile.Traits traits = profile.traits();
     Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();
-var holds = Hold.on(state, image.imageId());
+    var holds = Hold.on(state, image.imageId());
     return new ImageJson(
         image.imageId(),
         image.region(),
         image.account(),
         sharedWith,
         name,
-        attributes.name().isEmpty() || attributes.name().equals(name) ? Optional.empty() : Optional.of(attributes.name()),
+        attributes.name().isEmpty() || attributes.name().equals(name)
+            ? Optional.empty()
+            : Optional.of(attributes.name()),
         image.version().number(),
         image.digest(state),
         version.label(),
@@ -171,8 +173,10 @@ var holds = Hold.on(state, image.imageId());
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         version.has(Version.Status.WITHDRAWN) ? Optional.of(true) : Optional.empty(),
         percent(state, image, now),
-        isOwn ? Optional.of(KeyAlias.nameOf(state, image.keyReference())) : Optional.empty(),
-        isOwn && image.isEncrypted() ? Optional.of(Open.of(image.keyReference())) : Optional.empty(),
+        isOwn ? Optional.of(KeyDisplayNames.nameOf(state, image.keyReference())) : Optional.empty(),
+        isOwn && image.isEncrypted()
+            ? Optional.of(Open.of(image.keyReference()))
+            : Optional.empty(),
         !isOwn && image.isEncrypted() ? Optional.of(true) : Optional.empty(),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),
@@ -182,7 +186,9 @@ var holds = Hold.on(state, image.imageId());
         image.source().map(Image.Source::imageId),
         isOwn ? Optional.of(Open.of(origin(state, image))) : Optional.empty(),
         isOwn ? Optional.of(image.jobId()) : Optional.empty(),
-        isOwn && !holds.isEmpty() ? Optional.of(holds.stream().map(CatalogViews::hold).toList()) : Optional.empty(),
+        isOwn && !holds.isEmpty()
+            ? Optional.of(holds.stream().map(CatalogViews::hold).toList())
+            : Optional.empty(),
         CatalogViews.signatures(
             version.signatures().stream()
                 .filter(
@@ -194,7 +200,9 @@ var holds = Hold.on(state, image.imageId());
             isOwn ? NameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
   }
 
-  /** Shows an available image as unreachable while its region has no agent. The journal lacks this status, so work with the image is still accepted, and waits.
+  /**
+   * Shows an available image as unreachable while its region has no agent. The journal lacks this
+   * status, so work with the image is still accepted, and waits.
    */
   private Optional<Unusable> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)

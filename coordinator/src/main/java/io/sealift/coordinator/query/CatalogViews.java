@@ -1,12 +1,11 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OperationRules;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -15,6 +14,8 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -50,7 +51,7 @@ public final class CatalogViews {
         state.references().aliasesOf(key.keyId()).stream().map(KeyAlias::name).toList();
     return new KeyJson(
         key.keyId(),
-        KeyAlias.nameOf(state, reference),
+        KeyDisplayNames.nameOf(state, reference),
         key.region(),
         Open.of(key.state()),
         key.version(),
@@ -76,7 +77,7 @@ public final class CatalogViews {
         snapshot.geometry().sizeBytes(),
         storedBytes,
         snapshot.digest(),
-        KeyAlias.nameOf(state, snapshot.keyReference()),
+        KeyDisplayNames.nameOf(state, snapshot.keyReference()),
         encrypted ? Optional.of(Open.of(snapshot.keyReference())) : Optional.empty(),
         snapshot.source().map(source -> source.region()),
         snapshot.source().map(source -> source.snapshotId()),
@@ -135,7 +136,7 @@ public final class CatalogViews {
         operation.createdAt(),
         OperationRules.whyNotCancellable(state, operation).isEmpty(),
         keyId.isPresent()
-            ? keyId.map(id -> KeyAlias.nameOf(state, KeyReference.of(id)))
+            ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
             : imageId.flatMap(state::image).map(image -> image.version().toString()),
         keyId,
         imageId,
@@ -189,15 +190,16 @@ public final class CatalogViews {
    */
   static Optional<List<SignatureJson>> signatures(
       Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {
-    List<SignatureJson> described = signatures
-                .map(
-                    each ->
-                        new SignatureJson(
-                            each.signer(),
-                            rule.flatMap(own -> own.signerOf(each)).flatMap(PublisherKey::name),
-                            each.text(),
-                            each.armored()))
-                .toList();
-return described.isEmpty() ? Optional.empty() : Optional.of(described);
+    List<SignatureJson> described =
+        signatures
+            .map(
+                each ->
+                    new SignatureJson(
+                        each.signer(),
+                        rule.flatMap(own -> own.signerOf(each)).flatMap(PublisherKey::name),
+                        each.text(),
+                        each.armored()))
+            .toList();
+    return described.isEmpty() ? Optional.empty() : Optional.of(described);
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.coordinator.state.index.MergedList;
@@ -39,7 +39,9 @@ public record ImageQuery(
     Optional<KeyReference> keyId,
     Optional<ImageOrder> order,
     @JsonUnwrapped ListPage page) {
-  /** Returns the matching images. Only a filter or another order scans all images of the account. */
+  /**
+   * Returns the matching images. Only a filter or another order scans all images of the account.
+   */
   List<Image> select(ClusterState state, AccountId account) {
     ImageIndex index = state.images();
     Set<Relation> relation = Set.of(owner.orElse(Relation.OWN));

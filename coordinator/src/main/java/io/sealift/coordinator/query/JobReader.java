@@ -4,20 +4,20 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.progress.TargetTrace;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.RuleRetry;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
@@ -143,7 +143,7 @@ public final class JobReader {
             .findFirst(),
         target.imageId(),
         target.snapshots(),
-        KeyAlias.nameOf(state, target.keyReference()),
+        KeyDisplayNames.nameOf(state, target.keyReference()),
         Open.of(TargetStateName.of(target.state().getClass())),
         done.percent(),
         done.bytesTotal(),
@@ -170,8 +170,9 @@ public final class JobReader {
   }
 
   /**
-   * Whether moving data means that this outage is over, although its task keeps it until the end. A store may refuse each
-   * segment at its end, so its outage is shown until an attempt gets further than the earlier ones.
+   * Whether moving data means that this outage is over, although its task keeps it until the end. A
+   * store may refuse each segment at its end, so its outage is shown until an attempt gets further
+   * than the earlier ones.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE

@@ -1,19 +1,18 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Blocked;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -21,6 +20,8 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -103,7 +104,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     Optional<Version> latest = named.latest();
     Stream<Version> candidate = all.stream().filter(each -> each.has(Version.Status.CANDIDATE));
     List<FollowApi.FollowerJson> hosts = hosts(named);
-return new NameJson(
+    return new NameJson(
         named.id().name(),
         named.id().account(),
         latest.map(Version::number),
@@ -129,7 +130,7 @@ return new NameJson(
                     host.report().region(),
                     host.report().host(),
                     host.report().entry(),
-                    Open.of(host.state(state)),
+                    Open.of(FollowerStates.of(state, host)),
                     host.report().version(),
                     host.report().quotedError(),
                     ClockReading.timeOfDay(state, host.heardAt()),
@@ -180,15 +181,18 @@ return new NameJson(
           new NameJson.RuleRegion(
               region,
               chosen.equals(KeyReference.DEFAULT) ? Optional.empty() : Optional.of(Open.of(chosen)),
-              KeyAlias.nameOf(state, key),
+              KeyDisplayNames.nameOf(state, key),
               rule.optional().contains(region),
-              rule.leavesOut(state, region),
+              AwaitedRegions.leavesOut(state, rule, region),
               named.behind(region)));
     }
     Map<String, Integer> keepIn = new TreeMap<>();
     rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
-    List<NameJson.TrustedKey> trusted = rule.trust().stream().map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name())).toList();
-return new NameJson.Rule(
+    List<NameJson.TrustedKey> trusted =
+        rule.trust().stream()
+            .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
+            .toList();
+    return new NameJson.Rule(
         rule.allRegions(),
         regions,
         rule.keep(),
@@ -252,7 +256,9 @@ return new NameJson.Rule(
         ruled.filter(rule -> !rule.copies().stuckRegions(id, awaited).isEmpty()).isPresent(),
         named.rollbackObstacles(
             version.id(),
-            ruled.map(rule -> rule.copies().rule().awaited(named.state())).orElse(List.of())),
+            ruled
+                .map(rule -> AwaitedRegions.of(named.state(), rule.copies().rule()))
+                .orElse(List.of())),
         shown,
         CatalogViews.signatures(
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));
@@ -271,7 +277,9 @@ return new NameJson.Rule(
         .map(why -> "not deleted: " + why)
         .or(
             () ->
-                kept.isExpired(image.version()) ? Optional.empty() : Optional.of("expired there, and is deleted after the grace period"));
+                kept.isExpired(image.version())
+                    ? Optional.empty()
+                    : Optional.of("expired there, and is deleted after the grace period"));
   }
 
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
@@ -305,7 +313,11 @@ return new NameJson.Rule(
     RuleCopies.Step step = copies.step(version, region);
     Optional<Blocked> absence = copies.absence(version, region);
     if (step instanceof Blocked blocked) {
-      return absence.isPresent() && !blocked.needsUser() && copies.named().in(version, region).isEmpty() ? absence : Optional.of(blocked);
+      return absence.isPresent()
+              && !blocked.needsUser()
+              && copies.named().in(version, region).isEmpty()
+          ? absence
+          : Optional.of(blocked);
     }
     if (absence.isPresent() && !(step instanceof RuleCopies.Present)) {
       return absence;
@@ -351,11 +363,12 @@ return new NameJson.Rule(
                         .flatMap(
                             job -> jobs.problem(state, new TargetId(job, image.region()), now)));
     List<Snapshot> disks = image.disks(state).toList();
-    long plainBytes = disks.stream()
-                    .flatMap(disk -> disk.committed().stream())
-                    .mapToLong(CommittedSnapshot::plainBytes)
-                    .sum();
-Optional<Long> total = image.isFinished() ? Optional.of(plainBytes) : Optional.empty();
+    long plainBytes =
+        disks.stream()
+            .flatMap(disk -> disk.committed().stream())
+            .mapToLong(CommittedSnapshot::plainBytes)
+            .sum();
+    Optional<Long> total = image.isFinished() ? Optional.of(plainBytes) : Optional.empty();
     long sent = disks.stream().mapToLong(Snapshot::transferredBytes).sum();
     // For an image that a rebuild has found, neither the job nor the transferred bytes are known.
     boolean isKnown =

@@ -2,9 +2,9 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -78,7 +78,9 @@ public final class RegionViews {
             first ->
                 new StoreJson(
                     Open.of(first.kind()),
-                    withLocation ? Optional.of(Quotation.value(first.location())) : Optional.empty(),
+                    withLocation
+                        ? Optional.of(Quotation.value(first.location()))
+                        : Optional.empty(),
                     first.singleAgentReason().map(why -> why.by(agents.get(0).region())),
                     firstProblem(agents, agent -> agent.storeStatus().problem()),
                     writeProblem(agents).map(WriteProblem::words)));
@@ -169,12 +171,12 @@ public final class RegionViews {
 
   static ScrubJson scrub(ClusterState state, RegionId region) {
     Scrub scrub = Scrub.of(state, region);
-    boolean running = scrub.pass().isPresent() || scrub.hasStep(state);
+    boolean running = scrub.pass().isPresent() || state.work().hasStep(scrub);
     return new ScrubJson(
         scrub.everySeconds(),
         scrub.bytesPerSecond(),
         running,
-        running ? Optional.empty() : scrub.dueAt(state),
+        running ? Optional.empty() : state.health().dueAt(scrub),
         scrub.last().map(Scrub.Ended::endedAt),
         scrub.last().map(Scrub.Ended::unchecked).orElse(0L));
   }

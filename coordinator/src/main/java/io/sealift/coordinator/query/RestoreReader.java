@@ -1,15 +1,13 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -18,6 +16,8 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Open;
 import io.sealift.protocol.api.OperationJson;
@@ -105,20 +105,27 @@ public record RestoreReader(ClusterState state) {
         .toList();
   }
 
-  /** Whether the sites prove that a suspended grant was not revoked. Never true for a region, because no site knows whether another region was removed. */
+  /**
+   * Whether the sites prove that a suspended grant was not revoked. Never true for a region,
+   * because no site knows whether another region was removed.
+   */
   private boolean isProved(Restore restore, Suspended right) {
     return right instanceof Suspended.OfShare held
         ? isProved(restore, Optional.of(held.share().name(state)))
         : right instanceof Suspended.AccessKey && isProved(restore, Optional.empty());
   }
 
-  /** Whether the revocation list of a name, or of the access keys if it is empty, is complete: the sites that keep the list have reported, and it has dropped no entry. */
+  /**
+   * Whether the revocation list of a name, or of the access keys if it is empty, is complete: the
+   * sites that keep the list have reported, and it has dropped no entry.
+   */
   private boolean isProved(Restore restore, Optional<NameId> name) {
     Collection<RegionId> holders =
         name.isEmpty()
             ? state.regions()
-            : Share.Subject.of(name.get())
-                .images(state)
+            : state
+                .names()
+                .coveredBy(Share.Subject.of(name.get()))
                 .flatMap(id -> state.image(id).stream())
                 .map(Image::region)
                 .distinct()
@@ -168,7 +175,7 @@ public record RestoreReader(ClusterState state) {
             .newestFirst()
             .map(Version::id)
             .filter(version -> named.images(version).anyMatch(kept::isExpired))
-            .filter(version -> !Hold.keeps(named, version))
+            .filter(version -> !HoldRules.keeps(named, version))
             .map(VersionId::number)
             .toList());
   }

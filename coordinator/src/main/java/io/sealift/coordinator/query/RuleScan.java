@@ -1,9 +1,9 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Checks all names with a rule round-robin, in batches, because a read of the view must be short. Keeps the last
- * result of each name. Used by one thread at a time.
+ * Checks all names with a rule round-robin, in batches, because a read of the view must be short.
+ * Keeps the last result of each name. Used by one thread at a time.
  *
  * @param <T> the result of a check that found something
  */

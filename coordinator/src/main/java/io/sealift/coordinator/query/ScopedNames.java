@@ -2,7 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.NameJson;
@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  * for releases.
  */
 public record ScopedNames(AccessScope scope) {
-  /** Whether the key sees this name. A name of its own account is visible even before the rule's first copy, so that a new host can wait for it.
+  /**
+   * Whether the key sees this name. A name of its own account is visible even before the rule's
+   * first copy, so that a new host can wait for it.
    */
   public boolean shows(NamedVersions named) {
     Stream<RegionId> present =
@@ -62,7 +64,7 @@ public record ScopedNames(AccessScope scope) {
   }
 
   // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
-private VersionCopy part(VersionCopy whole) {
+  private VersionCopy part(VersionCopy whole) {
     return scope.covers(whole.region())
         ? whole
         : new VersionCopy(

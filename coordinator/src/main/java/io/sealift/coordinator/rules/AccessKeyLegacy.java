@@ -1,11 +1,11 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Importer;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.RefusedException;
@@ -53,7 +53,10 @@ public record AccessKeyLegacy(ClusterState state, AccountId account, String acce
             version -> Stream.of(change.apply(version)).filter(Predicate.not(version::equals)));
   }
 
-  /** Marks a version as untrusted, and drops the checksum of its imported file. A forged checksum would make an honest import of that file skip its download. */
+  /**
+   * Marks a version as untrusted, and drops the checksum of its imported file. A forged checksum
+   * would make an honest import of that file skip its download.
+   */
   private static Version distrusted(Version version) {
     return version
         .withTrust(false)

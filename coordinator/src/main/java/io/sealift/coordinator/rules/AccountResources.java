@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
@@ -27,9 +27,11 @@ import java.util.Optional;
 public record AccountResources(ClusterState state, AccountId account) {
   private static final String DEFAULT_GROUP = "default";
 
-/** Checks the account's role.
- * @throws RefusedException with {@code NOT_ADMINISTRATOR} if it is no administrator
- */
+  /**
+   * Checks the account's role.
+   *
+   * @throws RefusedException with {@code NOT_ADMINISTRATOR} if it is no administrator
+   */
   public void requireAdministrator() {
     if (state
         .account(account)
@@ -46,9 +48,9 @@ public record AccountResources(ClusterState state, AccountId account) {
   /**
    * Returns one of the account's images.
    *
-   * @param region the region that the image must be in, if the request names one 
- * @throws RefusedException with {@code NO_SUCH_IMAGE} if the account has no such image there
- */
+   * @param region the region that the image must be in, if the request names one
+   * @throws RefusedException with {@code NO_SUCH_IMAGE} if the account has no such image there
+   */
   public Image requireImage(Optional<String> region, String id) {
     return image(id)
         .filter(image -> region.isEmpty() || region.get().equals(image.region().value()))
@@ -63,9 +65,11 @@ public record AccountResources(ClusterState state, AccountId account) {
     return state.snapshot(id).filter(snapshot -> snapshot.account().equals(account));
   }
 
-/** Returns one of the account's snapshots.
- * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the account has none with this id
- */
+  /**
+   * Returns one of the account's snapshots.
+   *
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the account has none with this id
+   */
   public Snapshot requireSnapshot(String id) {
     return snapshot(id)
         .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, "snapshotId", id));
@@ -104,9 +108,12 @@ public record AccountResources(ClusterState state, AccountId account) {
     return snapshot;
   }
 
-/** Returns one of the account's jobs.
- * @throws RefusedException with {@code NOT_FOUND} if the job is unknown, archived or of another account
- */
+  /**
+   * Returns one of the account's jobs.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} if the job is unknown, archived or of another
+   *     account
+   */
   public CopyJob requireJob(String id) {
     return state
         .job(id)
@@ -151,9 +158,13 @@ public record AccountResources(ClusterState state, AccountId account) {
       return KeyAlias.OF_REGIONS.getOrDefault(given, KeyReference.SERVICE);
     }
     String alias = given.startsWith(KeyAlias.PREFIX) ? given : KeyAlias.PREFIX + given;
-    String id = state.key(given).isPresent() ? given : state.find(KeyAlias.class, KeyAlias.key(region, account, alias))
-            .map(found -> found.keyId().value())
-            .orElse(given);
+    String id =
+        state.key(given).isPresent()
+            ? given
+            : state
+                .find(KeyAlias.class, KeyAlias.key(region, account, alias))
+                .map(found -> found.keyId().value())
+                .orElse(given);
     Optional<RegionKey> known = state.key(id);
     if (known.filter(RegionKey::isOfRegion).isPresent()) {
       throw new RefusedException(
@@ -173,14 +184,14 @@ public record AccountResources(ClusterState state, AccountId account) {
       throw new RefusedException(
           Reason.KEY_NOT_ENABLED,
           field,
-          KeyAlias.nameOf(state, key.keyId()),
+          KeyDisplayNames.nameOf(state, key.keyId()),
           "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
       throw new RefusedException(
           Reason.KEY_NOT_ENABLED,
           field,
-          KeyAlias.nameOf(state, KeyReference.of(key.keyId())),
+          KeyDisplayNames.nameOf(state, KeyReference.of(key.keyId())),
           key.state().words());
     }
     return KeyReference.of(key.keyId());
@@ -221,9 +232,11 @@ public record AccountResources(ClusterState state, AccountId account) {
         .findFirst();
   }
 
-  /** Checks that the account is not copying the image to this region already.
- *
- * @throws RefusedException with {@code COPY_RUNNING} if it is */
+  /**
+   * Checks that the account is not copying the image to this region already.
+   *
+   * @throws RefusedException with {@code COPY_RUNNING} if it is
+   */
   public void requireNotCopied(String field, ImageId imageId, RegionId target) {
     copyOf(imageId, Optional.of(target))
         .ifPresent(

@@ -1,14 +1,13 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -66,7 +65,10 @@ record CopyVersions(
     return Optional.of(version);
   }
 
-  /** Refuses a copy that would drop boot facts of the name's previous version. A copy has exactly the boot facts of its source, and inherits none. */
+  /**
+   * Refuses a copy that would drop boot facts of the name's previous version. A copy has exactly
+   * the boot facts of its source, and inherits none.
+   */
   private void requireNothingLost(String field, Image source, BootFacts before) {
     Optional<String> lost = before.missingIn(BootFacts.of(state, source).traits());
     if (lost.isPresent()) {
@@ -122,18 +124,16 @@ record CopyVersions(
           field + ".keyId",
           image.region(),
           image.version(),
-          KeyAlias.nameOf(state, image.keyReference()));
+          KeyDisplayNames.nameOf(state, image.keyReference()));
     }
     if (image.isBeingMade()) {
       throw new RefusedException(
           Reason.COPY_RUNNING, field + ".region", image.jobId(), image.region());
     }
-    Optional<String> problem =
-        Unusable.of(state, image)
-            .map(Unusable::reason);
-if (problem.isEmpty() && Restore.holds(state, image.region())) {
-problem = Optional.of(Restore.WAITS);
-}
+    Optional<String> problem = Unusable.of(state, image).map(Unusable::reason);
+    if (problem.isEmpty() && Restore.holds(state, image.region())) {
+      problem = Optional.of(Restore.WAITS);
+    }
     if (problem.isPresent()) {
       throw RefusedException.conflict(
           field + ".region",

@@ -3,13 +3,13 @@ package io.sealift.coordinator.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -36,9 +36,13 @@ public final class CreateImageRules {
 
   private CreateImageRules() {}
 
-/** Checks the request, and returns the records of the new image.
- * @throws RefusedException for a malformed field or an unusable snapshot, or with {@code WRONG_DISKS}, {@code NO_SUCH_SNAPSHOT}, {@code DIFFERENT_KEYS}, {@code NO_SUCH_GROUP}, {@code NAME_TAKEN}, {@code TOO_MANY_IMAGES} or {@code TOKEN_REUSED}
- */
+  /**
+   * Checks the request, and returns the records of the new image.
+   *
+   * @throws RefusedException for a malformed field or an unusable snapshot, or with {@code
+   *     WRONG_DISKS}, {@code NO_SUCH_SNAPSHOT}, {@code DIFFERENT_KEYS}, {@code NO_SUCH_GROUP},
+   *     {@code NAME_TAKEN}, {@code TOO_MANY_IMAGES} or {@code TOKEN_REUSED}
+   */
   public static CatalogChange create(
       ClusterState state,
       CatalogPolicy policy,

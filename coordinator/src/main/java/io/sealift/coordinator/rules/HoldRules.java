@@ -1,11 +1,12 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.ForeignText;
@@ -20,7 +21,10 @@ public final class HoldRules {
   /** The most holds of one access key on one image. The rest is left for the site's other hosts. */
   public static final int MAX_FOR_KEY_AND_IMAGE = 800;
 
-  /** The total size of one access key's holds: about 1,500 of them. Holds are part of each backup, and a branch site accepts only backups up to 4 MiB. */
+  /**
+   * The total size of one access key's holds: about 1,500 of them. Holds are part of each backup,
+   * and a branch site accepts only backups up to 4 MiB.
+   */
   private static final int MAX_BYTES_FOR_KEY = 256 << 10;
 
   private static final int MAX_HOST_CHARACTERS = 255;
@@ -29,9 +33,12 @@ public final class HoldRules {
 
   private HoldRules() {}
 
-/** Checks a new hold.
- * @throws RefusedException with {@code INVALID} for a bad host or path, {@code IMAGE_NOT_AVAILABLE} if the image cannot be read, or {@code CONFLICT} at a limit of holds
- */
+  /**
+   * Checks a new hold.
+   *
+   * @throws RefusedException with {@code INVALID} for a bad host or path, {@code
+   *     IMAGE_NOT_AVAILABLE} if the image cannot be read, or {@code CONFLICT} at a limit of holds
+   */
   public static void requireAllowed(
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
@@ -72,11 +79,13 @@ public final class HoldRules {
     }
   }
 
-  /** Refuses to delete an image that linked disks need, and names the first of them. 
- * @throws RefusedException with {@code IMAGE_HELD}
- */
+  /**
+   * Refuses to delete an image that linked disks need, and names the first of them.
+   *
+   * @throws RefusedException with {@code IMAGE_HELD}
+   */
   public static void requireNone(ClusterState state, Image image) {
-    List<Hold> holds = Hold.needing(state, image);
+    List<Hold> holds = needing(state, image);
     if (!holds.isEmpty()) {
       Hold first = holds.get(0);
       String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
@@ -91,21 +100,52 @@ public final class HoldRules {
     }
   }
 
-  /** Refuses to delete the stack of a running copy that linked disks need. 
- * @throws RefusedException with {@code IMAGE_HELD}
- */
+  /**
+   * Refuses to delete the stack of a running copy that linked disks need.
+   *
+   * @throws RefusedException with {@code IMAGE_HELD}
+   */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
     target.image(state).filter(Image::isBeingMade).ifPresent(image -> requireNone(state, image));
   }
 
-  /** Refuses to retry a failed copy that a later copy has replaced, and that is kept only for its holds. 
- * @throws RefusedException with {@code CONFLICT}
- */
+  /**
+   * Refuses to retry a failed copy that a later copy has replaced, and that is kept only for its
+   * holds.
+   *
+   * @throws RefusedException with {@code CONFLICT}
+   */
   public static void requireNotReplaced(ClusterState state, Image image) {
     Optional<Image> later = new NamedVersions(state, image.version().nameId()).replacement(image);
     if (later.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {
       throw RefusedException.conflict(
           "jobId", "job %s has replaced this copy".formatted(later.get().jobId()));
     }
+  }
+
+  /**
+   * Returns the holds of disks that may read this image. The disks of a failed or lost copy read
+   * its source, or the copy that replaces it.
+   */
+  public static List<Hold> needing(ClusterState state, Image image) {
+    return state
+        .counts()
+        .heldImages(image.account())
+        .flatMap(id -> state.image(id).stream())
+        .filter(held -> held.imageId().equals(image.imageId()) || standsIn(image, held))
+        .flatMap(held -> Hold.on(state, held.imageId()).stream())
+        .toList();
+  }
+
+  /** Whether linked disks need any image of the version. Retention then keeps all of them. */
+  public static boolean keeps(NamedVersions named, VersionId version) {
+    return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
+  }
+
+  private static boolean standsIn(Image image, Image held) {
+    return NamedVersions.isVacant(held)
+        && !NamedVersions.isVacant(image)
+        && ((held.region().equals(image.region()) && held.version().equals(image.version()))
+            || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }
 }

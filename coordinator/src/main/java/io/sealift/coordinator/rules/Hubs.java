@@ -1,11 +1,11 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobKind;
@@ -39,9 +39,9 @@ public final class Hubs {
    */
   public static Optional<Hop> hop(ClusterState state, CopyJob job, RegionId target) {
     if (job.kind() == JobKind.REPAIR) {
-return Optional.empty();
-}
-return job.sourceRegion()
+      return Optional.empty();
+    }
+    return job.sourceRegion()
         .flatMap(source -> between(state, source, target))
         .map(Hop::waitingFor);
   }
@@ -70,21 +70,22 @@ return job.sourceRegion()
   /** Returns the hub's healthy disks with the same plain bytes and owner, if it has all. */
   public static Optional<List<Snapshot>> copyIn(
       ClusterState state, RegionId hub, List<Snapshot> disks) {
-    List<Snapshot> found = disks.stream()
-                .flatMap(
-                    disk ->
-                        state
-                            .health()
-                            .equalTo(disk, Snapshot.Status.AVAILABLE)
-                            .filter(
-                                copy ->
-                                    copy.region().equals(hub)
-                                        && copy.prepared().isPresent()
-                                        && Unusable.of(state, copy).isEmpty())
-                            .min(Comparator.comparing(Snapshot::snapshotId))
-                            .stream())
-                .toList();
-return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
+    List<Snapshot> found =
+        disks.stream()
+            .flatMap(
+                disk ->
+                    state
+                        .health()
+                        .equalTo(disk, Snapshot.Status.AVAILABLE)
+                        .filter(
+                            copy ->
+                                copy.region().equals(hub)
+                                    && copy.prepared().isPresent()
+                                    && Unusable.of(state, copy).isEmpty())
+                        .min(Comparator.comparing(Snapshot::snapshotId))
+                        .stream())
+            .toList();
+    return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
   }
 
   /**
@@ -104,9 +105,10 @@ return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
 
   /**
    * Refuses a target unless its hub stores the disks or will get them. An image goes only to
-   * regions that a user has named. 
- * @throws RefusedException with {@code NOT_AT_HUB}
- */
+   * regions that a user has named.
+   *
+   * @throws RefusedException with {@code NOT_AT_HUB}
+   */
   public static void requireAtHub(
       ClusterState state,
       String field,
@@ -136,9 +138,11 @@ return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
         .toList();
   }
 
-  /** Refuses cycles, and routes of more than three hops. 
- * @throws RefusedException with {@code INVALID}
- */
+  /**
+   * Refuses cycles, and routes of more than three hops.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
   public static void requireShortRoutes(ClusterState state) {
     for (RegionId region : state.regions()) {
       List<RegionId> chain =

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
@@ -35,9 +35,11 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
   private static final int MAX_DIGITS = 9;
   private static final int NAMED_VERSIONS = 12;
 
-  /** Resolves an image's id or name. Empty if the caller sees no such image.
- *
- * @throws RefusedException with {@code INVALID} if the text has a malformed digest */
+  /**
+   * Resolves an image's id or name. Empty if the caller sees no such image.
+   *
+   * @throws RefusedException with {@code INVALID} if the text has a malformed digest
+   */
   public static Optional<ImageReference> find(ClusterState state, AccountId caller, String text) {
     Optional<Image> byId =
         state.image(text).filter(image -> state.images().relation(caller, image).isPresent());
@@ -50,10 +52,9 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
               byId));
     }
     if (looksLikeId(text)) {
-return Optional.empty();
-}
-return ImageName.parse(text)
-        .flatMap(name -> find(state, caller, name));
+      return Optional.empty();
+    }
+    return ImageName.parse(text).flatMap(name -> find(state, caller, name));
   }
 
   private static Optional<ImageReference> find(
@@ -89,16 +90,21 @@ return ImageName.parse(text)
     }
   }
 
-/** Resolves an image's id or name.
- * @throws RefusedException with {@code NO_SUCH_IMAGE} if the caller sees no such image, or {@code INVALID} for a malformed digest
- */
+  /**
+   * Resolves an image's id or name.
+   *
+   * @throws RefusedException with {@code NO_SUCH_IMAGE} if the caller sees no such image, or {@code
+   *     INVALID} for a malformed digest
+   */
   public static ImageReference require(ClusterState state, AccountId caller, String text) {
     return find(state, caller, text).orElseThrow(() -> AccountResources.noImage(text));
   }
 
-  /** Like {@link #require}, but also refuses an image of another account. 
- * @throws RefusedException with {@code NOT_PERMITTED} if the image is only shared with the caller
- */
+  /**
+   * Like {@link #require}, but also refuses an image of another account.
+   *
+   * @throws RefusedException with {@code NOT_PERMITTED} if the image is only shared with the caller
+   */
   public static ImageReference requireOwn(ClusterState state, AccountId caller, String text) {
     ImageReference found = require(state, caller, text);
     if (!found.named.id().account().equals(caller)) {
@@ -142,9 +148,12 @@ return ImageName.parse(text)
         : Optional.empty();
   }
 
-  /** Returns the named version, or the latest. 
- * @throws RefusedException with {@code NOT_FOUND} if the version does not exist, or none is released
- */
+  /**
+   * Returns the named version, or the latest.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} if the version does not exist, or none is
+   *     released
+   */
   public Version version() {
     if (number.isEmpty()) {
       return named
@@ -161,9 +170,12 @@ return ImageName.parse(text)
                     FIELD, "%s has no such version; there are: %s".formatted(name(), numbers())));
   }
 
-  /** Returns the image in a region. Without a number, it is the newest released one there. 
- * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code NOT_FOUND} if the version does not exist or the id belongs to another region
- */
+  /**
+   * Returns the image in a region. Without a number, it is the newest released one there.
+   *
+   * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code
+   *     NOT_FOUND} if the version does not exist or the id belongs to another region
+   */
   public Image in(RegionId region) {
     if (image.isPresent()) {
       return image
@@ -187,9 +199,12 @@ return ImageName.parse(text)
     return exactlyIn(region);
   }
 
-  /** Returns a region's image of {@link #version}, and never an older one. 
- * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code NOT_FOUND} if the version does not exist
- */
+  /**
+   * Returns a region's image of {@link #version}, and never an older one.
+   *
+   * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code
+   *     NOT_FOUND} if the version does not exist
+   */
   public Image exactlyIn(RegionId region) {
     VersionId version = version().id();
     return named
@@ -212,9 +227,10 @@ return ImageName.parse(text)
   }
 
   /**
-   * Returns the newest image that these regions have for this reference, a usable one if possible. 
- * @throws RefusedException as {@link #in} does, if no region has one
- */
+   * Returns the newest image that these regions have for this reference, a usable one if possible.
+   *
+   * @throws RefusedException as {@link #in} does, if no region has one
+   */
   public Image inAnyOf(List<RegionId> regions) {
     return regions.stream()
         .flatMap(

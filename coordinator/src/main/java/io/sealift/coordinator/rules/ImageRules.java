@@ -3,7 +3,6 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
@@ -13,6 +12,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageStatus;
@@ -32,9 +32,13 @@ public final class ImageRules {
 
   private ImageRules() {}
 
-/** Checks a change of an image's attributes, and returns the changed records.
- * @throws RefusedException for a malformed field, or with {@code NO_SUCH_IMAGE}, {@code IMAGE_BEING_COPIED}, {@code NAME_TAKEN}, {@code IMAGE_SHARED}, {@code IMAGE_NOT_AVAILABLE}, {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
- */
+  /**
+   * Checks a change of an image's attributes, and returns the changed records.
+   *
+   * @throws RefusedException for a malformed field, or with {@code NO_SUCH_IMAGE}, {@code
+   *     IMAGE_BEING_COPIED}, {@code NAME_TAKEN}, {@code IMAGE_SHARED}, {@code IMAGE_NOT_AVAILABLE},
+   *     {@code NOT_DEPRECATED}, {@code IMDS_GOES_BACK} or {@code CONFLICT}
+   */
   public static CatalogChange modify(ClusterState state, AccountId account, ImageChange change) {
     AccountResources own = new AccountResources(state, account);
     requireWellFormed(change);
@@ -148,9 +152,13 @@ public final class ImageRules {
   }
 
   /**
-   * Checks a request about the shares of a single image, and returns the image. Changes nothing, so that dry runs can use it. 
- * @throws RefusedException if the image is unknown or unusable, with {@code SERVICE_KEY_NOT_SHARED}, {@code OWN_ACCOUNT}, {@code NO_SUCH_ACCOUNT} or {@code TOO_MANY_SHARES}, or with {@code CONFLICT} if a removed account has a wider share
- */
+   * Checks a request about the shares of a single image, and returns the image. Changes nothing, so
+   * that dry runs can use it.
+   *
+   * @throws RefusedException if the image is unknown or unusable, with {@code
+   *     SERVICE_KEY_NOT_SHARED}, {@code OWN_ACCOUNT}, {@code NO_SUCH_ACCOUNT} or {@code
+   *     TOO_MANY_SHARES}, or with {@code CONFLICT} if a removed account has a wider share
+   */
   public static Image toShare(
       ClusterState state, CatalogPolicy policy, AccountId owner, ShareImage request) {
     Image image =
@@ -199,18 +207,23 @@ public final class ImageRules {
     }
   }
 
-/** Checks the number of accounts that an image is shared with.
- * @throws RefusedException with {@code TOO_MANY_SHARES}
- */
+  /**
+   * Checks the number of accounts that an image is shared with.
+   *
+   * @throws RefusedException with {@code TOO_MANY_SHARES}
+   */
   public static void requireFewShares(CatalogPolicy policy, int readers) {
     if (readers > policy.maxShares()) {
       throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
     }
   }
 
-  /** Returns the account with this name. 
- *
- * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the owner */
+  /**
+   * Returns the account with this name.
+   *
+   * @throws RefusedException with {@code NO_SUCH_ACCOUNT}, or with {@code OWN_ACCOUNT} if it is the
+   *     owner
+   */
   public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
     if (name.equals(owner.value())) {
       throw new RefusedException(Reason.OWN_ACCOUNT, field);

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
@@ -64,9 +64,9 @@ public final class ImportComparison {
 
   /**
    * Decides how the import relates to the existing versions.
- *
- * @throws RefusedException with {@code CONFLICT} for a withdrawn build, disks that are not the version that the request demands, and boot
-   * facts that contradict the files.
+   *
+   * @throws RefusedException with {@code CONFLICT} for a withdrawn build, disks that are not the
+   *     version that the request demands, and boot facts that contradict the files.
    */
   public ImportVerdict verdict() {
     if (request.disks().isEmpty()) {
@@ -104,7 +104,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Decides a request without disks, so that the client need not download a known file. In doubt, it asks the client to read the file and send the disks' digests.
+   * Decides a request without disks, so that the client need not download a known file. In doubt,
+   * it asks the client to read the file and send the disks' digests.
    */
   private ImportVerdict ofUnreadFile() {
     if (request.version().isPresent()) {
@@ -213,7 +214,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Whether the image has this build. An unsigned version may come from a stolen key, so it must not supply the boot facts that the import leaves out and a publisher would then sign.
+   * Whether the image has this build. An unsigned version may come from a stolen key, so it must
+   * not supply the boot facts that the import leaves out and a publisher would then sign.
    */
   private boolean isBuildOf(Image image, Build wanted) {
     return image
@@ -247,7 +249,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the verdict for an existing version: up to date, or a copy. {@link CopyRules} refuses that copy if the region's image uses another key, or cannot be used.
+   * Returns the verdict for an existing version: up to date, or a copy. {@link CopyRules} refuses
+   * that copy if the region's image uses another key, or cannot be used.
    *
    * @return empty if the access key may read no image of the version
    */
@@ -301,7 +304,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the newest finished version that is not unsigned. Otherwise a stolen key could turn each unchanged build into a new version, and so make older ones expire.
+   * Returns the newest finished version that is not unsigned. Otherwise a stolen key could turn
+   * each unchanged build into a new version, and so make older ones expire.
    */
   private Optional<Version> newestFinished() {
     return named

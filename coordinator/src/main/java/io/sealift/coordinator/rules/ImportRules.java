@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The rules for the fields of an import, and its plan. {@link ImportComparison} decides whether an import needs an upload at all.
+ * The rules for the fields of an import, and its plan. {@link ImportComparison} decides whether an
+ * import needs an upload at all.
  */
 public record ImportRules(ClusterState state, AccountId account) {
   private static final int MAX_READ_AS = 300;
@@ -38,9 +39,11 @@ public record ImportRules(ClusterState state, AccountId account) {
   /**
    * Plans an import: a new version, or the region's copy of an existing one.
    *
-   * @param seed empty for a new version 
- * @throws RefusedException for a malformed field, an unusable key or base, or a seed that cannot replace the region's image; with {@code WRONG_DISKS}, {@code TOO_MANY_IMAGES} or {@code QUOTA_EXCEEDED} at a limit
- */
+   * @param seed empty for a new version
+   * @throws RefusedException for a malformed field, an unusable key or base, or a seed that cannot
+   *     replace the region's image; with {@code WRONG_DISKS}, {@code TOO_MANY_IMAGES} or {@code
+   *     QUOTA_EXCEEDED} at a limit
+   */
   public ImportPlan upload(CatalogPolicy policy, ImportRequest request, Optional<Seed> seed) {
     RegionId region = requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
@@ -157,7 +160,10 @@ public record ImportRules(ClusterState state, AccountId account) {
                     .map(encrypt -> encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT));
   }
 
-  /** Returns the encryption key for a request that names none. A seed gets the key that a copy would have got. */
+  /**
+   * Returns the encryption key for a request that names none. A seed gets the key that a copy would
+   * have got.
+   */
   private static KeyReference usualKey(
       AccountResources own, RegionId region, ImportRequest request, Optional<Seed> seed) {
     return seed.flatMap(Seed::replaced)

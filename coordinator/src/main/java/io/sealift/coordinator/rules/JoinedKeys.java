@@ -4,12 +4,12 @@ import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyPermission;
@@ -22,13 +22,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The {@code pull} keys that machines get when they join a region. They are disabled when the region is removed or its machine is replaced.
+ * The {@code pull} keys that machines get when they join a region. They are disabled when the
+ * region is removed or its machine is replaced.
  */
 public record JoinedKeys(ClusterState state, RegionId region) {
   private static final String FIELD = "imagesOf";
 
   /**
-   * Returns the account that a joining machine may read, if the request names none. It is that of the region's last token, also for a replaced machine: error messages suggest a plain {@code region add}, which must not give a site more access than it had.
+   * Returns the account that a joining machine may read, if the request names none. It is that of
+   * the region's last token, also for a replaced machine: error messages suggest a plain {@code
+   * region add}, which must not give a site more access than it had.
    */
   public Optional<AccountId> defaultAccount(AccountId caller) {
     return state.find(JoinTokens.class, JoinTokens.KIND + region).stream()
@@ -47,7 +50,8 @@ public record JoinedKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Infers the account from the joined machines' access keys, because a restore by release 0.1.0 has dropped the join tokens.
+   * Infers the account from the joined machines' access keys, because a restore by release 0.1.0
+   * has dropped the join tokens.
    */
   private Optional<AccountId> accountOfKeys() {
     // After a replacement, disabled keys count too, because a replacement always disables all keys.
@@ -95,7 +99,8 @@ public record JoinedKeys(ClusterState state, RegionId region) {
    * Keeps the machine's earlier key if it has the same rights, or else adds one. The earlier id
    * needs no proof, because it gives no secret. The subject is the key's id.
    *
-   * @param expiresAt the expiry of the administrator's key, which cannot create one that works longer
+   * @param expiresAt the expiry of the administrator's key, which cannot create one that works
+   *     longer
    */
   CatalogChange grant(
       AccountId owner, JoinTokenCommand.WantedLogin login, Optional<Instant> expiresAt) {
@@ -130,7 +135,8 @@ public record JoinedKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Disables the joined machines' access keys. Also removes their suspensions, because the confirmation of a restore would enable the keys.
+   * Disables the joined machines' access keys. Also removes their suspensions, because the
+   * confirmation of a restore would enable the keys.
    */
   public CatalogChange disable() {
     List<Entity> accounts = new ArrayList<>();
@@ -149,7 +155,10 @@ public record JoinedKeys(ClusterState state, RegionId region) {
     return new CatalogChange(region.value(), accounts, suspensions);
   }
 
-  /** Passes the joined region on to a rotated key's successor, so that the successor is also disabled when the machine is replaced. */
+  /**
+   * Passes the joined region on to a rotated key's successor, so that the successor is also
+   * disabled when the machine is replaced.
+   */
   static StoredAccessKey successor(StoredAccessKey old, StoredAccessKey next) {
     return old.joinedRegion().isPresent() && old.scope().equals(next.scope())
         ? next.withJoinedRegion(old.joinedRegion())

@@ -1,8 +1,6 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -10,6 +8,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
@@ -93,11 +92,12 @@ public record KeptVersions(
   }
 
   /**
-   * Whether the version can still be released. Asks the rule and not only the status, because a dry run has another rule than the stored one.
+   * Whether the version can still be released. Asks the rule and not only the status, because a dry
+   * run has another rule than the stored one.
    */
   private static boolean awaitsRelease(NamedVersions named, ReplicationRule rule, Version version) {
     return (version.status().isOpen() || version.has(Status.UNSIGNED))
-        && rule.accepts(named, version);
+        && named.isAcceptedBy(rule, version);
   }
 
   public Choice in(RegionId region) {
@@ -133,7 +133,9 @@ public record KeptVersions(
 
   /** Returns the regions that want the version, and that a release waits for. */
   public List<RegionId> awaited(VersionId version) {
-    return rule.awaited(named.state()).stream().filter(region -> wants(version, region)).toList();
+    return AwaitedRegions.of(named.state(), rule).stream()
+        .filter(region -> wants(version, region))
+        .toList();
   }
 
   public boolean isExpired(Image image) {
@@ -154,7 +156,7 @@ public record KeptVersions(
       return Optional.of("this region has no newer released version");
     }
     // All copies of a held version stay, because a repair of the held image needs them.
-    if (Hold.keeps(named, image.version())) {
+    if (HoldRules.keeps(named, image.version())) {
       return Optional.of("linked disks hold it");
     }
     try {

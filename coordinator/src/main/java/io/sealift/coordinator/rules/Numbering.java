@@ -1,11 +1,9 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.FinishedRestore;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnknownStore;
@@ -13,6 +11,8 @@ import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.coordinator.state.UsedNumber;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
@@ -33,9 +33,10 @@ public final class Numbering {
 
   /**
    * Returns the version for new content. After a restore, numbers are skipped, because a store that
-   * was not compared yet may hold higher ones. 
- * @throws RefusedException with {@code CONFLICT} if the name has no numbers left
- */
+   * was not compared yet may hold higher ones.
+   *
+   * @throws RefusedException with {@code CONFLICT} if the name has no numbers left
+   */
   public static VersionId next(ClusterState state, NameId id) {
     int known = Math.max(new NamedVersions(state, id).highestNumber(), UsedNumber.of(state, id));
     int highest = Math.max(known, highestUnknown(state));
@@ -60,13 +61,19 @@ public final class Numbering {
                 : FinishedRestore.highestVersion(state) + RESTORE_GAP);
   }
 
-  /** Whether a restore has left snapshots unread. Without a restore, unread snapshots do not matter, because the journal knows all version numbers. */
+  /**
+   * Whether a restore has left snapshots unread. Without a restore, unread snapshots do not matter,
+   * because the journal knows all version numbers.
+   */
   private static boolean hasUnreadAfterRestore(ClusterState state) {
     return state.find(FinishedRestore.KEY).isPresent()
         && !state.byPrefix(UnreadSnapshots.KIND).isEmpty();
   }
 
-  /** Whether all stores were read completely since the restore. Never true for a confirmed restore: its record stays only while a region is not compared. */
+  /**
+   * Whether all stores were read completely since the restore. Never true for a confirmed restore:
+   * its record stays only while a region is not compared.
+   */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
         && restore.compared().containsAll(state.images().regions())

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.blocks.patch.Pages;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -116,15 +116,15 @@ public record OlderVersions(ClusterState state) {
                 && state.imagesOf(other.snapshotId()).anyMatch(isInScope);
     Disk disk = disk(target, position, imported, mayRead);
     if (target.transfer() == Transfer.FULL) {
-return Optional.empty();
-}
-return imported.base()
+      return Optional.empty();
+    }
+    return imported
+        .base()
         .flatMap(state::snapshot)
         .filter(mayRead)
         .or(() -> equal(disk).filter(mayRead).findFirst())
         .or(() -> mostSimilar(disk).filter(mayRead))
-        .map(Snapshot::snapshotId)
-        ;
+        .map(Snapshot::snapshotId);
   }
 
   private Disk disk(
@@ -196,7 +196,10 @@ return imported.base()
         && importerMayRead(account, versions, disk).orElse(true);
   }
 
-  /** Returns the region's usable copies of a disk. They must have the same origin: an equal digest is not enough, because a colluding region and importer can claim any digest. */
+  /**
+   * Returns the region's usable copies of a disk. They must have the same origin: an equal digest
+   * is not enough, because a colluding region and importer can claim any digest.
+   */
   private Stream<Snapshot> copiesIn(RegionId region, Snapshot disk) {
     return state
         .health()
@@ -263,7 +266,10 @@ return imported.base()
     return best;
   }
 
-  /** Estimates the fraction of the disk's data that the other disk contains. The other's sketch is capped at its stored size, so that a forged sketch cannot claim more. */
+  /**
+   * Estimates the fraction of the disk's data that the other disk contains. The other's sketch is
+   * capped at its stored size, so that a forged sketch cannot claim more.
+   */
   private Optional<Double> share(Disk disk, Snapshot other) {
     long pages = state.segments().plainBytes(other.snapshotId()) / Pages.BYTES + 1;
     return disk.content()
@@ -278,7 +284,10 @@ return imported.base()
         .filter(candidate -> !name.isEmpty() && candidate.name().equals(name));
   }
 
-  /** Returns the target region's disks of the same name, by distance from this version. Of two versions that are equally near, the older one is first. */
+  /**
+   * Returns the target region's disks of the same name, by distance from this version. Of two
+   * versions that are equally near, the older one is first.
+   */
   private Stream<Snapshot> nearest(Disk disk, VersionId version) {
     NamedVersions named = new NamedVersions(state, version.nameId());
     return state

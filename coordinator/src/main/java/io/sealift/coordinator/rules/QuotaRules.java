@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Reason;
@@ -43,9 +43,11 @@ public final class QuotaRules {
         .map(quota -> Math.max(0, quota.bytes() - state.usage().storedBytes(account, region)));
   }
 
-  /** Refuses a copy that does not fit. It reserves nothing: each segment is checked again. 
- * @throws RefusedException with {@code QUOTA_EXCEEDED}
- */
+  /**
+   * Refuses a copy that does not fit. It reserves nothing: each segment is checked again.
+   *
+   * @throws RefusedException with {@code QUOTA_EXCEEDED}
+   */
   public static void requireCopyFits(
       ClusterState state,
       AccountId account,
@@ -69,9 +71,12 @@ public final class QuotaRules {
     }
   }
 
-  /** Refuses a change of a quota that is not allowed. A quota may be lower than the usage. 
- * @throws RefusedException with {@code NOT_ADMINISTRATOR}, {@code NO_SUCH_ACCOUNT} or {@code UNKNOWN_REGION}, or with {@code INVALID} for a negative quota
- */
+  /**
+   * Refuses a change of a quota that is not allowed. A quota may be lower than the usage.
+   *
+   * @throws RefusedException with {@code NOT_ADMINISTRATOR}, {@code NO_SUCH_ACCOUNT} or {@code
+   *     UNKNOWN_REGION}, or with {@code INVALID} for a negative quota
+   */
   public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
     new AccountResources(state, caller).requireAdministrator();
     if (state.account(wanted.account()).isEmpty()) {

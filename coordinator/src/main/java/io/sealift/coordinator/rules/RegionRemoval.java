@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;
@@ -91,9 +91,11 @@ public record RegionRemoval(ClusterState state, RegionId region) {
         .toList();
   }
 
-  /** Refuses a removal that breaks the cluster, or that loses data without {@code force}. 
- * @throws RefusedException with {@code CONFLICT}
- */
+  /**
+   * Refuses a removal that breaks the cluster, or that loses data without {@code force}.
+   *
+   * @throws RefusedException with {@code CONFLICT}
+   */
   public void requireAllowed(boolean force) {
     RegionRemovalJson cost = of();
     if (state.regions().equals(Set.of(region))) {
@@ -128,9 +130,11 @@ public record RegionRemoval(ClusterState state, RegionId region) {
     }
   }
 
-  /** Refuses to give up the region's store while the only copy of an image is in it. 
- * @throws RefusedException with {@code CONFLICT}
- */
+  /**
+   * Refuses to give up the region's store while the only copy of an image is in it.
+   *
+   * @throws RefusedException with {@code CONFLICT}
+   */
   public void requireOtherCopies() {
     requireNone(of().onlyCopies());
   }

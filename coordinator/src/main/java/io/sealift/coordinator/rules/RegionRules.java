@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.RefusedException;
@@ -22,9 +22,11 @@ public final class RegionRules {
 
   private RegionRules() {}
 
-  /** Refuses the region names "all" and "none", which {@code --to} and {@code --via} reserve.
- *
- * @throws RefusedException with {@code INVALID} */
+  /**
+   * Refuses the region names "all" and "none", which {@code --to} and {@code --via} reserve.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
   public static void requireFreeName(RegionId region) {
     if (Set.of("all", NONE).contains(region.value())) {
       throw RefusedException.invalid(
@@ -32,9 +34,12 @@ public final class RegionRules {
     }
   }
 
-/** Returns the region's settings after the change.
- * @throws RefusedException with {@code UNKNOWN_REGION} for an unknown hub, or {@code INVALID} for a bad calendar or offline limit
- */
+  /**
+   * Returns the region's settings after the change.
+   *
+   * @throws RefusedException with {@code UNKNOWN_REGION} for an unknown hub, or {@code INVALID} for
+   *     a bad calendar or offline limit
+   */
   public static RegionSettings changed(ClusterState state, RegionId region, RegionChange change) {
     RegionSettings old = RegionSettings.of(state, region);
     Optional<RegionId> via =

@@ -1,13 +1,12 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.ReplicationRule.Target;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -30,9 +29,13 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   private static final int MAX_KEEP = 10_000;
   private static final Duration MAX_TIME = Duration.ofDays(366);
 
-  /** Returns the name with its new rule. Fields that the request leaves out keep their values. 
- * @throws RefusedException if the name, a region or a key is unknown or unusable, with {@code INVALID} for a bad value or a missing hub, or with {@code FORBIDDEN} for a transfer mode that the settings forbid
- */
+  /**
+   * Returns the name with its new rule. Fields that the request leaves out keep their values.
+   *
+   * @throws RefusedException if the name, a region or a key is unknown or unusable, with {@code
+   *     INVALID} for a bad value or a missing hub, or with {@code FORBIDDEN} for a transfer mode
+   *     that the settings forbid
+   */
   public NameRecord check(RuleChange request) {
     ImageReference reference = ImageReference.requireOwn(state, account, request.name());
     if (reference.number().isPresent() && reference.image().isEmpty()) {
@@ -78,7 +81,10 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     return named.with(Optional.of(rule));
   }
 
-  /** Returns the old rule with the request's regions: a full list applies first, then additions and removals. */
+  /**
+   * Returns the old rule with the request's regions: a full list applies first, then additions and
+   * removals.
+   */
   private ReplicationRule places(RuleChange request, ReplicationRule old) {
     boolean replaces = request.targets().isPresent() || request.allRegions().isPresent();
     boolean all = replaces ? request.allRegions().orElse(false) : old.allRegions();
@@ -188,7 +194,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
               .keyId()
               .map(
                   named ->
-                      List.of(before.value(), KeyAlias.nameOf(state, before)).contains(named)
+                      List.of(before.value(), KeyDisplayNames.nameOf(state, before)).contains(named)
                           ? before
                           : new AccountResources(state, account)
                               .requireKey(field + ".keyId", region, named))

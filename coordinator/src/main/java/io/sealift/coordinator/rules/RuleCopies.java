@@ -2,13 +2,9 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.NamedVersions;
-import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -20,6 +16,8 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.ReadableTime;
@@ -108,7 +106,7 @@ public record RuleCopies(
 
   /** Says that a required region or its hub is absent, and what follows for releases. */
   public Optional<Blocked> absence(VersionId version, RegionId region) {
-    Optional<RegionId> unjoined = Region.unjoinedOnRouteTo(state(), region);
+    Optional<RegionId> unjoined = AwaitedRegions.unjoinedOnRouteTo(state(), region);
     if (unjoined.isPresent()) {
       return Optional.of(
           new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
@@ -119,10 +117,9 @@ public record RuleCopies(
 
   private Optional<RegionAbsence> longestAbsence(RegionId region) {
     if (!rule.covers(region) || rule.optional().contains(region)) {
-return Optional.empty();
-}
-return RegionAbsence.onRouteTo(state(), region)
-        .min(Comparator.comparing(RegionAbsence::since));
+      return Optional.empty();
+    }
+    return RegionAbsence.onRouteTo(state(), region).min(Comparator.comparing(RegionAbsence::since));
   }
 
   private static String words(RegionAbsence absence, RegionId region) {
@@ -132,7 +129,7 @@ return RegionAbsence.onRouteTo(state(), region)
 
   private String effect(VersionId version, RegionId region) {
     boolean isReleased = named.find(version.number()).filter(named::isReleased).isPresent();
-    return rule.leavesOut(state(), region)
+    return AwaitedRegions.leavesOut(state(), rule, region)
         ? "; releases leave it out"
         : (isReleased ? "; only later releases wait for it" : "; releases wait for it")
             + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
@@ -149,10 +146,10 @@ return RegionAbsence.onRouteTo(state(), region)
   public Optional<Blocked> switchedOff(RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
     Optional<String> why = calendar.whyOff(region, now);
-if (why.isEmpty() || calendar.nextChange(now).isPresent()) {
-return Optional.empty();
-}
-return Optional.of(new Blocked(why.get(), false));
+    if (why.isEmpty() || calendar.nextChange(now).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(new Blocked(why.get(), false));
   }
 
   /** Returns why a release waits for the region, unless it only waits for a copy that works. */
@@ -183,7 +180,8 @@ return Optional.of(new Blocked(why.get(), false));
             .flatMap(image -> Unusable.of(state(), image))
             .or(() -> Unusable.ofRegion(state(), region));
     if (unusable.isPresent()) {
-      // DAMAGED and UNREACHABLE need no user: damage is repaired automatically, and a store returns with its
+      // DAMAGED and UNREACHABLE need no user: damage is repaired automatically, and a store returns
+      // with its
       // agent.
       ImageStatus status = unusable.get().status();
       return new Blocked(
@@ -204,7 +202,7 @@ return Optional.of(new Blocked(why.get(), false));
 
   private Remedy makeKeyUsable(Image image) {
     KeyReference key = image.keyReference();
-    List<String> name = KeyAlias.arguments(state(), new KeyId(key.value()), image.region());
+    List<String> name = KeyDisplayNames.arguments(state(), new KeyId(key.value()), image.region());
     return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
         ? new Remedy("to enable it", "key enable", name)
         : new Remedy("to keep the key and its images", "key cancel-deletion", name);
@@ -287,7 +285,10 @@ return Optional.of(new Blocked(why.get(), false));
                 named.isUsable(image) && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
-  /** Plans a copy to the region. Each try uses the next source, so that one bad source cannot block the copy. */
+  /**
+   * Plans a copy to the region. Each try uses the next source, so that one bad source cannot block
+   * the copy.
+   */
   private Step start(VersionId version, RegionId region, int tries) {
     List<Image> sources = sources(version, region);
     Optional<RegionId> hub = RegionSettings.of(state(), region).via();
@@ -309,7 +310,7 @@ return Optional.of(new Blocked(why.get(), false));
     }
     Image source = sources.get(tries % sources.size());
     // A request without a key gets the rule's key. In a region outside the rule, the replacement of
-// a lost image uses that image's key.
+    // a lost image uses that image's key.
     Optional<KeyReference> key =
         named
             .in(version, region)

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.publisher.ImageStatement;
@@ -15,7 +15,10 @@ import java.util.Optional;
 
 /** Decides which signatures of publishers a version keeps. Checking changes nothing. */
 public record SignatureRules(NamedVersions named) {
-  /** The most signatures of one version. Each site gets them with its view, so a stolen key must not be able to add many. */
+  /**
+   * The most signatures of one version. Each site gets them with its view, so a stolen key must not
+   * be able to add many.
+   */
   static final int MOST_SIGNATURES = 8;
 
   private static final int MOST_KEYS = 32;
@@ -39,9 +42,12 @@ public record SignatureRules(NamedVersions named) {
     return List.copyOf(keys.values());
   }
 
-  /** Verifies a publisher's signature of the statement, and returns it.
- *
- * @throws RefusedException with {@code INVALID} if it is malformed, {@code SIGNATURE_MISMATCH} if it does not verify, or {@code CONFLICT} if the version has too many signatures */
+  /**
+   * Verifies a publisher's signature of the statement, and returns it.
+   *
+   * @throws RefusedException with {@code INVALID} if it is malformed, {@code SIGNATURE_MISMATCH} if
+   *     it does not verify, or {@code CONFLICT} if the version has too many signatures
+   */
   public PublisherSignature check(ImageStatement statement, String given) {
     Optional<PublisherSignature> verified;
     try {
@@ -85,7 +91,9 @@ public record SignatureRules(NamedVersions named) {
           .ifPresent(all::remove);
     }
     all.add(signature);
-    return all.size() <= MOST_SIGNATURES ? Optional.of(version.withSignatures(all)) : Optional.empty();
+    return all.size() <= MOST_SIGNATURES
+        ? Optional.of(version.withSignatures(all))
+        : Optional.empty();
   }
 
   private boolean isOfRule(PublisherSignature signature) {

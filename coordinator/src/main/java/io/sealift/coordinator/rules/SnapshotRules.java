@@ -2,10 +2,10 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
@@ -17,9 +17,13 @@ import java.util.Optional;
 public record SnapshotRules(ClusterState state, AccountId account) {
   private static final int MAX_OF_DISK = 256;
 
-  /** Plans a new snapshot of a disk as a copy within the region, with the key of the disk. 
- * @throws RefusedException for a malformed field, an unknown group or an unusable disk, or with {@code NO_SUCH_DISK}, {@code SNAPSHOT_BEING_CREATED}, {@code TOO_MANY_SNAPSHOTS} or {@code QUOTA_EXCEEDED}
- */
+  /**
+   * Plans a new snapshot of a disk as a copy within the region, with the key of the disk.
+   *
+   * @throws RefusedException for a malformed field, an unknown group or an unusable disk, or with
+   *     {@code NO_SUCH_DISK}, {@code SNAPSHOT_BEING_CREATED}, {@code TOO_MANY_SNAPSHOTS} or {@code
+   *     QUOTA_EXCEEDED}
+   */
   public CopyPlan create(CreateSnapshotRequest request) {
     requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
@@ -58,9 +62,11 @@ public record SnapshotRules(ClusterState state, AccountId account) {
         CopyRules.plainBytes(state, List.of(disk)));
   }
 
-/** Changes a snapshot's name, description or retention period.
- * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, or for a malformed field
- */
+  /**
+   * Changes a snapshot's name, description or retention period.
+   *
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, or for a malformed field
+   */
   public CatalogChange modify(ModifySnapshot change) {
     Snapshot snapshot = new AccountResources(state, account).requireSnapshot(change.snapshotId());
     change.name().ifPresent(name -> FieldRules.name("name", name));

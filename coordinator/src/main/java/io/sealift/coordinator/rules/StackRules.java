@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.command.StackCommand.UpdateStack;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobState;
@@ -26,9 +26,12 @@ public record StackRules(ClusterState state, AccountId account) {
   /** The most stacks of one account. A stack can take 100 KB in the memory of every coordinator. */
   private static final int MAX_STACKS = 200;
 
-/** Checks a new stack, without its copies.
- * @throws RefusedException with {@code INVALID_STACK}, {@code STACK_EXISTS}, {@code UNKNOWN_REGION} or {@code NO_SUCH_GROUP}
- */
+  /**
+   * Checks a new stack, without its copies.
+   *
+   * @throws RefusedException with {@code INVALID_STACK}, {@code STACK_EXISTS}, {@code
+   *     UNKNOWN_REGION} or {@code NO_SUCH_GROUP}
+   */
   public void check(StackRequest request) {
     requireWellFormed(request);
     FieldRules.region("region", request.copy().region(), state.regions());
@@ -64,9 +67,12 @@ public record StackRules(ClusterState state, AccountId account) {
     }
   }
 
-  /** Checks a change of a stack. Its copies cannot change, because they exist already. 
- * @throws RefusedException with {@code NO_SUCH_STACK}, {@code STACK_NOT_COMPLETE}, {@code INVALID_STACK} or {@code STACK_FIXED}
- */
+  /**
+   * Checks a change of a stack. Its copies cannot change, because they exist already.
+   *
+   * @throws RefusedException with {@code NO_SUCH_STACK}, {@code STACK_NOT_COMPLETE}, {@code
+   *     INVALID_STACK} or {@code STACK_FIXED}
+   */
   public static void checkUpdate(Stack stack, CopyJob job, UpdateStack update) {
     if (stack.isDeleted()) {
       throw new RefusedException(Reason.NO_SUCH_STACK, "StackId", stack.stackId());
@@ -88,9 +94,11 @@ public record StackRules(ClusterState state, AccountId account) {
     return UUID.nameUUIDFromBytes((Stack.KIND + jobId).getBytes(UTF_8)).toString();
   }
 
-  /** Returns one of the account's stacks, in this region if one is given. 
- * @throws RefusedException with {@code NO_SUCH_STACK}
- */
+  /**
+   * Returns one of the account's stacks, in this region if one is given.
+   *
+   * @throws RefusedException with {@code NO_SUCH_STACK}
+   */
   public Stack stack(Optional<String> region, String stackId) {
     return state
         .find(Stack.class, Stack.KIND + stackId)

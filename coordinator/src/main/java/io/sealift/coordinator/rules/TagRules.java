@@ -4,13 +4,13 @@ import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
 import io.sealift.coordinator.command.CatalogCommand.Removed;
 import io.sealift.coordinator.command.CatalogCommand.Resource;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.Stack;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
@@ -25,9 +25,12 @@ import java.util.Optional;
 /** The rules for tags, and for moving objects to a resource group. */
 public record TagRules(ClusterState state, AccountId account) {
 
-  /** Changes the tags of all named objects. If one of them is refused, none is changed. 
- * @throws RefusedException for malformed or too many tags, or with {@code NO_SUCH_RESOURCE}, {@code NO_SUCH_KEY} or {@code NO_SUCH_STACK}
- */
+  /**
+   * Changes the tags of all named objects. If one of them is refused, none is changed.
+   *
+   * @throws RefusedException for malformed or too many tags, or with {@code NO_SUCH_RESOURCE},
+   *     {@code NO_SUCH_KEY} or {@code NO_SUCH_STACK}
+   */
   public CatalogChange change(ChangeTags request) {
     FieldRules.addedTags("tags", request.tags());
     List<Entity> changed = new ArrayList<>();
@@ -91,9 +94,12 @@ public record TagRules(ClusterState state, AccountId account) {
     return FieldRules.merged("tags", left, request.tags());
   }
 
-/** Moves an image or a snapshot to a resource group.
- * @throws RefusedException with {@code NO_SUCH_GROUP}, {@code NO_SUCH_RESOURCE} or {@code SAME_GROUP}
- */
+  /**
+   * Moves an image or a snapshot to a resource group.
+   *
+   * @throws RefusedException with {@code NO_SUCH_GROUP}, {@code NO_SUCH_RESOURCE} or {@code
+   *     SAME_GROUP}
+   */
   public CatalogChange join(JoinGroup request) {
     AccountResources own = new AccountResources(state, account);
     Optional<String> group = Optional.of(request.groupId());

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.rules;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.RefusedException;
@@ -13,9 +13,12 @@ import java.util.Optional;
 public final class UsableImages {
   private UsableImages() {}
 
-  /** Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used. 
- * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} for a disabled key, and otherwise with {@code IMAGE_NOT_AVAILABLE}
- */
+  /**
+   * Refuses an image that is unfinished or {@link Unusable}. A deprecated image can be used.
+   *
+   * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} for a disabled key, and otherwise
+   *     with {@code IMAGE_NOT_AVAILABLE}
+   */
   public static void require(ClusterState state, Image image) {
     Unusable.of(state, image).ifPresent(cause -> refuse(image, cause));
     if (image.status() != ImageStatus.AVAILABLE) {
@@ -29,9 +32,10 @@ public final class UsableImages {
   }
 
   /**
-   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open. 
- * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} or {@code IMAGE_NOT_AVAILABLE}
- */
+   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open.
+   *
+   * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} or {@code IMAGE_NOT_AVAILABLE}
+   */
   public static void requireReadable(ClusterState state, Image image) {
     if (image.status() != ImageStatus.DAMAGED) {
       require(state, image);

@@ -6,7 +6,7 @@ import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.SteadyClient;
@@ -84,9 +84,9 @@ public final class KafkaViews implements ViewPublisher.Journal, AutoCloseable {
   public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
     if (message instanceof AgentMessage.IdClaimed claim) {
       var answer = agents.answer(claim, at);
-if (answer.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
-send(claim.region(), answer.get());
-}
+      if (answer.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
+        send(claim.region(), answer.get());
+      }
     }
   }
 

@@ -13,12 +13,10 @@ import io.sealift.coordinator.rules.ReadSource;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
@@ -27,6 +25,8 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
@@ -118,7 +118,8 @@ final class ViewProjection {
     state.images().in(region).stream()
         .filter(Image::isFinished)
         .forEach(image -> addImage(state, image, latest, view));
-    // Send the revoked access keys even if there are none, so the site can prove that after a restore.
+    // Send the revoked access keys even if there are none, so the site can prove that after a
+    // restore.
     view.add(Revocations.of(state, Optional.empty()));
     latest.keySet().stream()
         .map(NamedVersions::id)
@@ -189,8 +190,8 @@ final class ViewProjection {
   }
 
   /**
-   * Returns the name's history of decisions. Uses the owner's versions for every reader. Otherwise a version that is shared later would look
-   * deleted in the entries from before.
+   * Returns the name's history of decisions. Uses the owner's versions for every reader. Otherwise
+   * a version that is shared later would look deleted in the entries from before.
    */
   private static NameHistory history(ClusterState state, VersionId latest) {
     NamedVersions all = new NamedVersions(state, latest.nameId());

@@ -21,10 +21,16 @@ public record ClockReading(
     implements Entity {
   public static final String KEY = "engine/clock";
 
-  /** How long a jump of the wall clock stays unconfirmed at most. Equals the shortest waiting period before a key is destroyed. */
+  /**
+   * How long a jump of the wall clock stays unconfirmed at most. Equals the shortest waiting period
+   * before a key is destroyed.
+   */
   private static final Duration LONGEST_DOUBT = Duration.ofDays(7);
 
-  /** How often a reading is journaled. A new owner of the engine loses at most this much of the engine's time. */
+  /**
+   * How often a reading is journaled. A new owner of the engine loses at most this much of the
+   * engine's time.
+   */
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
   private static final Duration LEAST_JUMP = Duration.ofSeconds(5);
@@ -34,12 +40,12 @@ public record ClockReading(
     return KEY;
   }
 
-  public static Optional<ClockReading> of(ClusterState state) {
+  public static Optional<ClockReading> of(Entities state) {
     return state.find(ClockReading.class, KEY);
   }
 
   /** Returns the reading that the journal must hold now. It changes rarely. */
-  public static ClockReading next(ClusterState state, Instant engineTime, Instant now) {
+  public static ClockReading next(Entities state, Instant engineTime, Instant now) {
     ClockReading fresh = new ClockReading(engineTime, now, now, 0);
     ClockReading last = of(state).orElse(fresh);
     Duration passed = Duration.between(last.engineTime, engineTime);
@@ -49,7 +55,8 @@ public record ClockReading(
       return last;
     }
     Instant expected = last.confirmed.plus(passed);
-    // A large jump restarts the wait for confirmation. Small ones do not, or nightly stops would never be
+    // A large jump restarts the wait for confirmation. Small ones do not, or nightly stops would
+    // never be
     // confirmed.
     Duration doubted =
         step.compareTo(LONGEST_DOUBT) > 0 ? Duration.ZERO : passed.plusSeconds(last.doubtedSeconds);
@@ -63,7 +70,7 @@ public record ClockReading(
    * Returns the wall clock's time if the last reading confirms it, and else the nearest time that
    * it confirms. That is at most two intervals too late.
    */
-  public static Instant confirmed(ClusterState state, Instant now) {
+  public static Instant confirmed(Entities state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
     Instant until = from.plus(INTERVAL.multipliedBy(2));
     return Collections.max(List.of(from, Collections.min(List.of(now, until))));
@@ -75,7 +82,7 @@ public record ClockReading(
   }
 
   /** Converts an {@code EngineTime} to wall-clock time, for display. */
-  public static Instant timeOfDay(ClusterState state, Instant time) {
+  public static Instant timeOfDay(Entities state, Instant time) {
     return of(state)
         .map(at -> time.plus(Duration.between(at.engineTime, at.wallClock)))
         .orElse(time);

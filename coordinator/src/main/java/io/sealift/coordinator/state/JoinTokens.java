@@ -10,8 +10,8 @@ import java.util.Optional;
  * The recent join tokens of a region, without their secrets. A restore voids them, because a backup
  * does not know which tokens were used later.
  *
- * @param principal the region's Kafka principal when the tokens were created. A region that is added again
- *     has another one, so the tokens do not work for it
+ * @param principal the region's Kafka principal when the tokens were created. A region that is
+ *     added again has another one, so the tokens do not work for it
  */
 public record JoinTokens(RegionId region, String principal, List<Token> tokens) implements Entity {
   public static final String KIND = "join-tokens/";
@@ -42,7 +42,7 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
     tokens = List.copyOf(tokens);
   }
 
-  public static JoinTokens of(ClusterState state, Region region) {
+  public static JoinTokens of(Entities state, Region region) {
     return state
         .find(JoinTokens.class, KIND + region.region())
         .filter(found -> found.principal.equals(region.principal()))
@@ -63,7 +63,10 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
         tokens.stream().map(each -> each.id().equals(changed.id()) ? changed : each).toList());
   }
 
-  /** Invalidates all tokens. The newest is kept without its id, because its account is the default for the next token. */
+  /**
+   * Invalidates all tokens. The newest is kept without its id, because its account is the default
+   * for the next token.
+   */
   public JoinTokens voided() {
     return with(
         tokens.stream()

@@ -9,7 +9,9 @@ import java.util.List;
 public record JournalRevision(String term, long revision) implements Entity {
   public static final String KEY = "engine/revision";
 
-  /** The kinds of records that do not advance the revision. They change with each step of a copy. */
+  /**
+   * The kinds of records that do not advance the revision. They change with each step of a copy.
+   */
   private static final List<String> UNCOUNTED =
       List.of(SealedSegment.KIND, CopyTask.KIND, TargetCopy.KIND, CopyJob.KIND);
 
@@ -23,7 +25,7 @@ public record JournalRevision(String term, long revision) implements Entity {
     return UNCOUNTED.stream().noneMatch(key::startsWith);
   }
 
-  public static JournalRevision of(ClusterState state) {
+  public static JournalRevision of(Entities state) {
     return state.find(JournalRevision.class, KEY).orElse(new JournalRevision("", 0));
   }
 
@@ -31,7 +33,7 @@ public record JournalRevision(String term, long revision) implements Entity {
     return new JournalRevision(term, revision + 1);
   }
 
-  public static JournalHistory history(ClusterState state) {
+  public static JournalHistory history(Entities state) {
     JournalRevision last = of(state);
     return new JournalHistory(
         new JournalPosition(journal(state), last.term, last.revision),
@@ -39,7 +41,7 @@ public record JournalRevision(String term, long revision) implements Entity {
   }
 
   /** Returns when the journal was created, restored or rebuilt, in milliseconds since 1970. */
-  public static long journal(ClusterState state) {
+  public static long journal(Entities state) {
     return Restore.of(state)
         .map(Restore::at)
         .or(() -> state.find(FinishedRestore.class, FinishedRestore.KEY).map(FinishedRestore::at))

@@ -28,14 +28,18 @@ public record NameRecord(
     implements Entity {
   public static final String KIND = "name/";
 
-  /** The most withdrawn builds, so that the record fits easily into a Kafka message. The oldest withdrawals are forgotten. */
+  /**
+   * The most withdrawn builds, so that the record fits easily into a Kafka message. The oldest
+   * withdrawals are forgotten.
+   */
   public static final int MAX_WITHDRAWN = 500;
 
   /** The number and build of a withdrawn version. It is kept after the version's deletion. */
   public record Withdrawn(int number, Build build) {}
 
   /**
-   * Counts a name's release decisions, so that hosts can tell a new one from the replay of an old one. See {@link NameHistory}.
+   * Counts a name's release decisions, so that hosts can tell a new one from the replay of an old
+   * one. See {@link NameHistory}.
    *
    * @param sequence grows with each release, and when a release is taken back
    */
@@ -49,7 +53,7 @@ public record NameRecord(
             withdrawn.subList(Math.max(0, withdrawn.size() - MAX_WITHDRAWN), withdrawn.size()));
   }
 
-  public static NameRecord of(ClusterState state, NameId id) {
+  public static NameRecord of(Entities state, NameId id) {
     return state
         .find(NameRecord.class, KIND + id)
         .orElseGet(() -> new NameRecord(id, 0, Optional.empty(), List.of(), Optional.empty()));

@@ -31,27 +31,15 @@ public record Region(RegionId region, int generation, Status status, Optional<In
   }
 
   /** Returns the region's record, even if the region was removed. */
-  public static Optional<Region> of(ClusterState state, RegionId region) {
+  public static Optional<Region> of(Entities state, RegionId region) {
     return state.find(Region.class, KIND + region);
   }
 
-  public static Optional<Region> active(ClusterState state, RegionId region) {
+  public static Optional<Region> active(Entities state, RegionId region) {
     return of(state, region).filter(found -> !found.isRemoved());
   }
 
-  /**
-   * Returns the region, or one of its hubs, if it was added and has never had a machine. No host
-   * there can miss a version.
-   */
-  public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
-    boolean isAdded = of(state, region).filter(found -> found.status == Status.ADDED && found.replacedAt.isEmpty()).isPresent();
-if (isAdded && RegionStore.of(state, region).isEmpty() && state.images().in(region).stream().noneMatch(Image::isFinished)) {
-return Optional.of(region);
-}
-return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(state, hub));
-  }
-
-  public static Region added(ClusterState state, RegionId region, int lowestGeneration) {
+  public static Region added(Entities state, RegionId region, int lowestGeneration) {
     return active(state, region)
         .orElseGet(
             () ->
@@ -76,13 +64,17 @@ return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(s
     return new Region(region, generation, Status.REMOVED, Optional.empty());
   }
 
-  /** Returns the region with a higher generation, which invalidates the old machine's certificates. */
+  /**
+   * Returns the region with a higher generation, which invalidates the old machine's certificates.
+   */
   public Region replaced(int lowestGeneration, Instant now) {
     return new Region(
         region, Math.max(lowestGeneration, generation + 1), Status.ADDED, Optional.of(now));
   }
 
-  /** Returns the Kafka user of the region's agents, which is the common name of their certificates. */
+  /**
+   * Returns the Kafka user of the region's agents, which is the common name of their certificates.
+   */
   public String principal() {
     return Principals.agent(region, generation);
   }

@@ -1,12 +1,10 @@
 package io.sealift.coordinator.state;
 
 import io.sealift.model.RegionId;
-import io.sealift.model.SnapshotId;
 import java.time.Instant;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -30,20 +28,10 @@ public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) imp
     bytesByMonth = Collections.unmodifiableMap(new TreeMap<>(bytesByMonth));
   }
 
-  public static RegionTraffic of(ClusterState state, RegionId region) {
+  public static RegionTraffic of(Entities state, RegionId region) {
     return state
         .find(RegionTraffic.class, KIND + region)
         .orElseGet(() -> new RegionTraffic(region, Map.of()));
-  }
-
-  /**
-   * Returns the bytes that a running copy has received for a snapshot; 0 for an import. They are added to the month's total when the copy succeeds or fails.
-   */
-  public static long uncounted(ClusterState state, SnapshotId snapshotId) {
-    boolean isRunningCopy =
-        !state.segments().of(snapshotId).isEmpty()
-            && state.snapshot(snapshotId).flatMap(Snapshot::source).isPresent();
-    return isRunningCopy ? state.segments().transferredBytes(List.of(snapshotId)) : 0;
   }
 
   public static YearMonth monthOf(Instant time) {

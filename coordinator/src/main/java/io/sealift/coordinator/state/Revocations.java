@@ -65,7 +65,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     entries = List.copyOf(entries);
   }
 
-  public static Revocations of(ClusterState state, Optional<NameId> name) {
+  public static Revocations of(Entities state, Optional<NameId> name) {
     Revocations none = new Revocations(name, List.of());
     return state.find(Revocations.class, none.key()).orElse(none);
   }
@@ -76,7 +76,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /** Returns the entries that sites have brought back since the last restore. */
-  public Stream<Entry> recovered(ClusterState state) {
+  public Stream<Entry> recovered(Entities state) {
     long journal = JournalRevision.journal(state);
     return entries.stream()
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
@@ -92,7 +92,8 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /**
-   * Adds an entry, and replaces any other one about the same subject. In a full list, the oldest of its kind drops out.
+   * Adds an entry, and replaces any other one about the same subject. In a full list, the oldest of
+   * its kind drops out.
    */
   public Revocations with(Entry added) {
     List<Entry> all = new ArrayList<>(entries);

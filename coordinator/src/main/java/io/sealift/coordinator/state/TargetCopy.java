@@ -69,11 +69,11 @@ public record TargetCopy(
   }
 
   /** Returns the source's region or the hub, while the target needs blocks from it. */
-  public Optional<RegionId> fetchesFrom(ClusterState cluster) {
+  public Optional<RegionId> fetchesFrom(Entities cluster) {
     if (!needsLink()) {
-return Optional.empty();
-}
-return snapshots.stream()
+      return Optional.empty();
+    }
+    return snapshots.stream()
         .findFirst()
         .flatMap(cluster::snapshot)
         .flatMap(Snapshot::source)
@@ -81,7 +81,7 @@ return snapshots.stream()
   }
 
   /** Returns the digest of the target's image, unless that has failed or was deleted. */
-  public Optional<ImageDigest> digest(ClusterState cluster) {
+  public Optional<ImageDigest> digest(Entities cluster) {
     return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
@@ -118,8 +118,10 @@ return snapshots.stream()
     return with().snapshots(others).state(changed).round(round + 1).build();
   }
 
-  /** Returns the target's image. Empty for the copy of a snapshot, and after the image was deleted. */
-  public Optional<Image> image(ClusterState cluster) {
+  /**
+   * Returns the target's image. Empty for the copy of a snapshot, and after the image was deleted.
+   */
+  public Optional<Image> image(Entities cluster) {
     return imageId.flatMap(cluster::image);
   }
 }

@@ -3,8 +3,8 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
- * The highest version number of a name that a site has proved to be used after a restore. It is no part of
- * {@link NameRecord#deletedUpTo}, because versions up to this number may still come back.
+ * The highest version number of a name that a site has proved to be used after a restore. It is no
+ * part of {@link NameRecord#deletedUpTo}, because versions up to this number may still come back.
  */
 @JsonTypeName("used-number")
 public record UsedNumber(NameId id, int number) implements Entity {
@@ -16,7 +16,7 @@ public record UsedNumber(NameId id, int number) implements Entity {
   }
 
   /** Returns the highest version number that a site has proved for the name; 0 if there is none. */
-  public static int of(ClusterState state, NameId id) {
+  public static int of(Entities state, NameId id) {
     return state.find(UsedNumber.class, KIND + id).map(UsedNumber::number).orElse(0);
   }
 }

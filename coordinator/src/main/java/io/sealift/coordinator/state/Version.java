@@ -50,7 +50,8 @@ public record Version(
   }
 
   /**
-   * The life cycle of a version under a replication rule. Without a rule, a version is released from its start.
+   * The life cycle of a version under a replication rule. Without a rule, a version is released
+   * from its start.
    *
    * <pre>
    *   WAITING ──► CANDIDATE ──► READY ──► RELEASED ◄──► WITHDRAWN
@@ -60,7 +61,9 @@ public record Version(
    * <p>A version is UNSIGNED in place of the first three while it lacks a required signature.
    */
   public enum Status {
-    /** The version's import runs, or another version is the candidate. Regions may get it already. */
+    /**
+     * The version's import runs, or another version is the candidate. Regions may get it already.
+     */
     WAITING,
     /** The one version that is being copied for its release. */
     CANDIDATE,
@@ -70,7 +73,10 @@ public record Version(
     /** A newer version has overtaken this one before its release, or a rollback has skipped it. */
     SKIPPED,
     WITHDRAWN,
-    /** The version lacks a required signature. It is not copied or released, and expires no other version. */
+    /**
+     * The version lacks a required signature. It is not copied or released, and expires no other
+     * version.
+     */
     UNSIGNED;
 
     public boolean isOpen() {
@@ -92,7 +98,7 @@ public record Version(
    */
   public record Importer(String accessKeyId, boolean trusted) {}
 
-  public static Version of(ClusterState state, VersionId id) {
+  public static Version of(Entities state, VersionId id) {
     return state
         .find(Version.class, key(id))
         .orElseGet(
@@ -131,7 +137,10 @@ public record Version(
     return withImporter(importer.map(key -> new Importer(key.accessKeyId(), trusted)));
   }
 
-  /** Pins or unpins the version. A pin ends retention's grace period, so that it starts again after the pin is removed. */
+  /**
+   * Pins or unpins the version. A pin ends retention's grace period, so that it starts again after
+   * the pin is removed.
+   */
   public Version withPin(boolean other) {
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);
   }
@@ -144,7 +153,7 @@ public record Version(
   }
 
   /** Whether a replication rule has started this target. */
-  public static boolean isCopiedByRule(ClusterState state, TargetId target) {
+  public static boolean isCopiedByRule(Entities state, TargetId target) {
     return state
         .job(target.jobId())
         .flatMap(CopyJob::imageVersion)

@@ -42,14 +42,17 @@ public record Webhook(
     TEST
   }
 
-  public static List<Webhook> all(ClusterState state) {
+  public static List<Webhook> all(Entities state) {
     return List.copyOf(state.all(Webhook.class, KIND));
   }
 
   /**
-   * Returns the webhooks that this coordinator must notify. Only the last owner of the engine notifies, and it continues while Kafka is down. After a restore it waits for the confirmation, because a backup may hold URLs that were removed later. It does not wait after a detected loss of journal records, because that loss is unexpected, and the URLs were in use until then.
+   * Returns the webhooks that this coordinator must notify. Only the last owner of the engine
+   * notifies, and it continues while Kafka is down. After a restore it waits for the confirmation,
+   * because a backup may hold URLs that were removed later. It does not wait after a detected loss
+   * of journal records, because that loss is unexpected, and the URLs were in use until then.
    */
-  public static List<Webhook> servedBy(ClusterState state, String coordinatorId) {
+  public static List<Webhook> servedBy(Entities state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
     boolean sends =
         owner.equals(Optional.of(coordinatorId))
@@ -57,10 +60,12 @@ public record Webhook(
     return sends ? all(state) : List.of();
   }
 
-/** Returns the webhook with this id.
- * @throws RefusedException with {@code NOT_FOUND} if there is none
- */
-  public static Webhook require(ClusterState state, String id) {
+  /**
+   * Returns the webhook with this id.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} if there is none
+   */
+  public static Webhook require(Entities state, String id) {
     return state
         .find(Webhook.class, KIND + id)
         .orElseThrow(() -> RefusedException.notFound("webhookId", "there is no " + id));

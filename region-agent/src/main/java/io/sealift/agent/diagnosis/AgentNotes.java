@@ -1,14 +1,13 @@
 package io.sealift.agent.diagnosis;
 
-import io.sealift.operations.backup.JsonFile;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.AwayPeriod.Cause;
 import io.sealift.protocol.message.Quotation;
 import io.sealift.runtime.file.BootId;
+import io.sealift.runtime.file.StateFile;
 import io.soabase.recordbuilder.core.RecordBuilder;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -17,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The diagnostic state that an agent saves for its next start and for the doctor. The file has no secret, and may be
- * deleted.
+ * The diagnostic state that an agent saves for its next start and for the doctor. The file has no
+ * secret, and may be deleted.
  *
  * @param aliveAt renewed each minute, so it dates a crash
  * @param failure why the agent could not continue
@@ -42,11 +41,7 @@ public record AgentNotes(
 
   /** Empty if the file is missing or damaged. */
   public static Optional<AgentNotes> read(Path file) {
-    try {
-      return JsonFile.read(file, AgentNotes.class);
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return StateFile.of(file, AgentNotes.class).readOrEmpty();
   }
 
   static AgentNotes first(Instant now) {
@@ -64,7 +59,8 @@ public record AgentNotes(
   }
 
   /**
-   * Returns the state after a restart, with the downtime added. If the file is not writable, it may be stale, so the downtime's cause is unknown.
+   * Returns the state after a restart, with the downtime added. If the file is not writable, it may
+   * be stale, so the downtime's cause is unknown.
    */
   AgentNotes restarted(Instant now, boolean isWritable) {
     return first(now)

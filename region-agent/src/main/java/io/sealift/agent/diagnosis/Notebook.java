@@ -4,9 +4,8 @@ import io.sealift.operations.doctor.RecentLog;
 import io.sealift.operations.doctor.Redaction;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Quotation;
-import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Keeps an agent's diagnostic state in memory, and saves it to a file while the disk is writable. Thread-safe. */
+/**
+ * Keeps an agent's diagnostic state in memory, and saves it to a file while the disk is writable.
+ * Thread-safe.
+ */
 public final class Notebook {
   private static final Duration ALIVE = Duration.ofMinutes(1);
 
@@ -60,7 +62,10 @@ public final class Notebook {
     return secrets.get();
   }
 
-  /** Whether another running process owns the file, as when an agent is started by hand while its service runs. */
+  /**
+   * Whether another running process owns the file, as when an agent is started by hand while its
+   * service runs.
+   */
   public boolean belongsToOther() {
     return file.flatMap(AgentNotes::read).filter(AgentNotes::belongsToOther).isPresent();
   }
@@ -90,7 +95,7 @@ public final class Notebook {
     notes = current().withAliveAt(now());
     saved = Optional.of(notes);
     try {
-      AtomicFile.writePrivate(file.get(), StrictJson.bytes(notes));
+      StateFile.of(file.get(), AgentNotes.class).write(notes);
     } catch (IOException e) {
       // Ignored: the disk check reports the cause, and the log in memory still reaches the head
       // office.

@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -51,12 +51,15 @@ final class Conditions<T> {
   /** Adds the tags of a search. An empty value matches every value. */
   void addTags(RpcParameters given, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
     Map<String, String> tags = EcsServices.wantedTags(given);
-if (!tags.isEmpty()) {
-tests.add((state, item) -> EcsServices.hasTags(tagsOf.apply(state, item), tags));
-}
+    if (!tags.isEmpty()) {
+      tests.add((state, item) -> EcsServices.hasTags(tagsOf.apply(state, item), tags));
+    }
   }
 
-  /** Returns the items that meet all conditions. Without conditions, returns the list itself and reads none of its items. */
+  /**
+   * Returns the items that meet all conditions. Without conditions, returns the list itself and
+   * reads none of its items.
+   */
   List<T> select(ClusterState state, List<T> all) {
     return tests.isEmpty()
         ? all

@@ -9,8 +9,8 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
@@ -72,8 +72,11 @@ public record EcsServices(
         400, "DryRunOperation", "Request validation has been passed with DryRun flag set.");
   }
 
-  /** Returns the region that the request names.
- * @throws RpcException with status 404 and {@code InvalidRegionId.NotFound} for an unknown region */
+  /**
+   * Returns the region that the request names.
+   *
+   * @throws RpcException with status 404 and {@code InvalidRegionId.NotFound} for an unknown region
+   */
   public RegionId region(RpcParameters parameters) {
     return region(parameters, 404);
   }

@@ -10,10 +10,10 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.query.OperationWatch;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.OperationState;
@@ -90,7 +90,8 @@ public record KmsServices(
     return region;
   }
 
-  /** Returns the region in a host name that starts with {@code kms.REGION}, if that region exists.
+  /**
+   * Returns the region in a host name that starts with {@code kms.REGION}, if that region exists.
    */
   private Optional<RegionId> regionOfHost(String host) {
     return host.startsWith(HOST_PREFIX)

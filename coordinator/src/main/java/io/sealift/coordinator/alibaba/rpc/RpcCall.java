@@ -1,9 +1,9 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.api.http.AuthenticatedRequest;
-import io.sealift.coordinator.api.http.Commands;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.http.AuthenticatedRequest;
+import io.sealift.coordinator.http.Commands;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import java.time.Instant;
@@ -38,7 +38,10 @@ public record RpcCall(
     return parameters.flag("DryRun").orElse(false);
   }
 
-  /** Sends a command to the engine. {@code answer} builds the result from the id of the affected object. */
+  /**
+   * Sends a command to the engine. {@code answer} builds the result from the id of the affected
+   * object.
+   */
   public <T> CompletionStage<T> send(Command command, Function<String, T> answer) {
     return commands.send(this, command, answer);
   }

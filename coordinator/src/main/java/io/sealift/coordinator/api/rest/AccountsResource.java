@@ -4,27 +4,27 @@ import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Commands;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.RouteHandler;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Commands;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.rules.AccessKeyLegacy;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
@@ -119,7 +119,10 @@ public record AccountsResource(
         account -> Response.ok(shown));
   }
 
-  /** Builds the response with the secret. Runs before the key is saved, so that a failure cannot leave a key with a lost secret. */
+  /**
+   * Builds the response with the secret. Runs before the key is saved, so that a failure cannot
+   * leave a key with a lost secret.
+   */
   private NewAccessKey shown(
       Call call, String account, AccessKey key, Optional<AccountId> producer) {
     return new NewAccessKey(

@@ -2,15 +2,15 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.AccessKeyMint;
 import io.sealift.coordinator.account.RefusalLimit;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.RecoveryFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.JoinRules;
@@ -134,7 +134,10 @@ public record JoinResource(
         new AccountCommand.NewKey(minted.key().id(), minted.sealedSecret()), login.accessKeyId());
   }
 
-  /** Returns the id of the token's access key. Empty if the token has no enabled key, or if its first use came with another secret. */
+  /**
+   * Returns the id of the token's access key. Empty if the token has no enabled key, or if its
+   * first use came with another secret.
+   */
   private Optional<String> accessKeyId(
       Call call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
     return call.read(state -> token.imagesOf().flatMap(state::account))
@@ -147,11 +150,14 @@ public record JoinResource(
         .map(Account.StoredAccessKey::id);
   }
 
-  /** Issues the site's certificate with fixed host names. A site that could choose them could impersonate a broker or a coordinator.
+  /**
+   * Issues the site's certificate with fixed host names. A site that could choose them could
+   * impersonate a broker or a coordinator.
    */
   private String sign(Call call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
-    // Use the journal's confirmed time if the clock is behind it. Otherwise the certificate could be expired once the clock is corrected.
+    // Use the journal's confirmed time if the clock is behind it. Otherwise the certificate could
+    // be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();
     if (now.isBefore(WRITTEN)) {

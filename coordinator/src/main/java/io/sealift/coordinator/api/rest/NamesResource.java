@@ -2,13 +2,13 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.RouteHandler;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RouteHandler;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.NameQuery;
@@ -22,13 +22,13 @@ import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.AccessScope;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.ImageJson;
@@ -135,7 +135,9 @@ public record NamesResource(NameReader names) {
         });
   }
 
-  /** Lists the copies, releases and deletions that a rule causes. {@code before} has the earlier versions, because a stored rule may already have released or deleted some.
+  /**
+   * Lists the copies, releases and deletions that a rule causes. {@code before} has the earlier
+   * versions, because a stored rule may already have released or deleted some.
    */
   private ReplicationPlan plan(
       Call call, ClusterState state, NameRecord wanted, List<Version> before) {

@@ -1,10 +1,10 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.access.KafkaAccess;
-import io.sealift.coordinator.api.http.Call;
-import io.sealift.coordinator.api.http.Response;
-import io.sealift.coordinator.api.http.Routes;
 import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.Region;
@@ -46,7 +46,8 @@ public record RegionChangesResource(KafkaAccess topics) {
                 call.send(
                     new RegionCommand.AddRegion(id, region.generation()),
                     name -> Response.ok(new AddedRegion(id, region.principal()))))
-        // Update the ACLs again: a concurrent update may have revoked them before the journal had the region.
+        // Update the ACLs again: a concurrent update may have revoked them before the journal had
+        // the region.
         .thenCompose(added -> topics.updateAccess().thenApply(updated -> added));
   }
 

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ArchivedWork;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.Right;
 import io.sealift.model.TraceParent;
@@ -225,8 +225,8 @@ public final class Changes {
   }
 
   /**
-   * Tells agents that the entity's rights are valid, because they may remember a withdrawal that the journal
-   * does not know any more.
+   * Tells agents that the entity's rights are valid, because they may remember a withdrawal that
+   * the journal does not know any more.
    */
   public void renewRights(Entity entity) {
     renewed.addAll(entity.rights());
@@ -267,7 +267,8 @@ public final class Changes {
   }
 
   /**
-   * Returns the entities of this type that have changed since the savepoint, as they were at the savepoint.
+   * Returns the entities of this type that have changed since the savepoint, as they were at the
+   * savepoint.
    */
   public <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();

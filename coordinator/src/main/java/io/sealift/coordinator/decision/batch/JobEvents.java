@@ -1,12 +1,10 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Share;
@@ -15,6 +13,8 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
@@ -57,7 +57,10 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("job.refused", subject, data);
   }
 
-  /** Builds the event that answers a cancel request. The event belongs to the sender's account, which may be an administrator's. */
+  /**
+   * Builds the event that answers a cancel request. The event belongs to the sender's account,
+   * which may be an administrator's.
+   */
   public JobEventMessage cancelAccepted(AccountId sender, CancelRequest request, CopyJob job) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("jobId", job.jobId().value());
@@ -168,7 +171,10 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("version." + change, named.id().toString(), data);
   }
 
-  /** Builds the event about a changed share. If the share is of one image, that image must still be in the state. */
+  /**
+   * Builds the event about a changed share. If the share is of one image, that image must still be
+   * in the state.
+   */
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();
     Optional<VersionId> ofImage = subject.imageId().flatMap(state::image).map(Image::version);

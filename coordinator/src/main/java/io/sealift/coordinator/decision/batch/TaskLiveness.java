@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.Timed;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;
@@ -29,7 +29,9 @@ public final class TaskLiveness {
   /** The last report about a task. */
   private record Sign(RegionId region, Instant at, long bytesDone) {}
 
-  /** The published tasks of a region. A task that ended is removed lazily, when it is next checked. */
+  /**
+   * The published tasks of a region. A task that ended is removed lazily, when it is next checked.
+   */
   private static final class Region {
     /** Tasks that no agent has reported, by the time of their publication. */
     final NavigableSet<Timed<TaskId>> waiting = new TreeSet<>();
@@ -65,7 +67,8 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns the later of {@code agentsHeard} and the time when this engine began to read task reports. A new owner of the engine also reads registrations from before that time.
+   * Returns the later of {@code agentsHeard} and the time when this engine began to read task
+   * reports. A new owner of the engine also reads registrations from before that time.
    */
   public Instant listening(Instant agentsHeard) {
     return agentsHeard.isBefore(began) ? began : agentsHeard;

@@ -3,14 +3,14 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.KeyBudget;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.rules.KeyRules;
-import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation.KeyChange;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
@@ -42,9 +42,13 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   /** A change to a key, and the region that makes it. */
   public record Wanted(RegionId region, KeyChange change) {}
 
-/** Checks the creation of a key, and returns the work for its region.
- * @throws RefusedException with {@code INVALID} for a bad description or rotation interval, with {@code CONFLICT} if the key ring is missing or outdated, or if the region is unknown or the {@link KeyBudget} is used up
- */
+  /**
+   * Checks the creation of a key, and returns the work for its region.
+   *
+   * @throws RefusedException with {@code INVALID} for a bad description or rotation interval, with
+   *     {@code CONFLICT} if the key ring is missing or outdated, or if the region is unknown or the
+   *     {@link KeyBudget} is used up
+   */
   public Wanted create(AccountId account, Command.CreateKey create) {
     RegionId region = FieldRules.region("region", create.region(), state.regions());
     String description = create.description().orElse("");
@@ -59,9 +63,14 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
             KeyAction.CREATE, keyId, description, Optional.empty(), create.rotationSeconds()));
   }
 
-/** Checks a key's rotation or change of state, and returns the work for its region.
- * @throws RefusedException with {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, {@code INVALID} for a bad action or number of days, {@code KEY_PROTECTED} for the deletion of a protected key, {@code FORBIDDEN} at the limit of versions, or {@code CONFLICT} if the state of the key or its ring forbids the change
- */
+  /**
+   * Checks a key's rotation or change of state, and returns the work for its region.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a
+   *     region's own key, {@code INVALID} for a bad action or number of days, {@code KEY_PROTECTED}
+   *     for the deletion of a protected key, {@code FORBIDDEN} at the limit of versions, or {@code
+   *     CONFLICT} if the state of the key or its ring forbids the change
+   */
   public Wanted change(AccountId account, Command.ChangeKey change) {
     if (BY_COMMANDS_OF_THEIR_OWN.contains(change.action())) {
       throw RefusedException.invalid("action", "must not be " + change.action());
@@ -109,13 +118,17 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
           .remedy(
               "to change that, first run",
               "key cancel-deletion",
-              KeyAlias.arguments(state, key.keyId(), key.region()).toArray());
+              KeyDisplayNames.arguments(state, key.keyId(), key.region()).toArray());
     }
   }
 
-/** Checks a key's new description, and returns the work for its region.
- * @throws RefusedException with {@code INVALID} for a bad description, {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key cannot be changed now
- */
+  /**
+   * Checks a key's new description, and returns the work for its region.
+   *
+   * @throws RefusedException with {@code INVALID} for a bad description, {@code NOT_FOUND} for an
+   *     unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key
+   *     cannot be changed now
+   */
   public Wanted describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
     KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
@@ -130,9 +143,13 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
             Optional.empty()));
   }
 
-/** Checks a key's new rotation interval, and returns the work for its region.
- * @throws RefusedException with {@code INVALID} for a bad interval, {@code NOT_FOUND} for an unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key cannot be changed now
- */
+  /**
+   * Checks a key's new rotation interval, and returns the work for its region.
+   *
+   * @throws RefusedException with {@code INVALID} for a bad interval, {@code NOT_FOUND} for an
+   *     unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key
+   *     cannot be changed now
+   */
   public Wanted setRotation(AccountId account, Command.SetKeyRotation rotation) {
     requireInterval(rotation.seconds());
     KeyDescription key = changeable(account, rotation.keyId(), KeyAction.SET_ROTATION);
@@ -158,7 +175,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
           "keyId",
           "key %s is %s"
               .formatted(
-                  KeyAlias.nameOf(state, key.description().keyId()),
+                  KeyDisplayNames.nameOf(state, key.description().keyId()),
                   key.description().state().words()));
     }
     if (key.missingVersions().contains(1)
@@ -188,13 +205,13 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   private void requireRoom(KeyDescription key) {
     if (key.state() != KeyState.ENABLED) {
       throw RefusedException.conflict(
-          "keyId", "key %s is not enabled".formatted(KeyAlias.nameOf(state, key.keyId())));
+          "keyId", "key %s is not enabled".formatted(KeyDisplayNames.nameOf(state, key.keyId())));
     }
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
       throw RefusedException.forbidden(
           "keyId",
           "key %s has %d versions, which is the maximum"
-              .formatted(KeyAlias.nameOf(state, key.keyId()), key.version()));
+              .formatted(KeyDisplayNames.nameOf(state, key.keyId()), key.version()));
     }
   }
 

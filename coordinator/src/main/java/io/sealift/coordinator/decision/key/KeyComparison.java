@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.ReadableTime;
@@ -11,7 +11,10 @@ import java.util.Optional;
 
 /** Compares the keys of a region's key ring with the keys in the journal, during a rebuild. */
 public record KeyComparison(Changes changes) {
-  /** The most keys that one rebuild adds. A hostile region could invent keys, and every site downloads each of them. */
+  /**
+   * The most keys that one rebuild adds. A hostile region could invent keys, and every site
+   * downloads each of them.
+   */
   private static final int MOST_ADDED = 10_000;
 
   public RebuildTally page(RebuildTally before, ManifestPage page) {
@@ -85,7 +88,8 @@ public record KeyComparison(Changes changes) {
                       ReadableTime.utc(after.deletionAt().get()),
                       KeyCommands.LEAST_DELETION_DAYS,
                       String.join(
-                          " ", KeyAlias.arguments(changes.state(), key.keyId(), key.region()))));
+                          " ",
+                          KeyDisplayNames.arguments(changes.state(), key.keyId(), key.region()))));
     }
     return told;
   }

@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ProtectionIndex;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.KeyRingCondition;
@@ -55,7 +55,7 @@ public final class KeyDirectives {
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
                 // Sends the keys again only if givenUpAt has changed, which their
-// directives contain. A site can change the other fields at any rate.
+                // directives contain. A site can change the other fields at any rate.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)

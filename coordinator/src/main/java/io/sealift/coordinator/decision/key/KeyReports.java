@@ -2,11 +2,11 @@ package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.ClusterState;
-import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Counted;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -55,14 +55,17 @@ public record KeyReports(DecisionContext context) implements Decider {
                     operation.succeeded(
                         "key %s, version %d, is %s%s"
                             .formatted(
-                                KeyAlias.nameOf(state(), KeyReference.of(key.keyId())),
+                                KeyDisplayNames.nameOf(state(), KeyReference.of(key.keyId())),
                                 key.version(),
                                 key.state().words(),
                                 ended),
                         now())));
   }
 
-  /** Records a key that an agent has reported outside any operation. Only a rebuild adds the keys of customers. */
+  /**
+   * Records a key that an agent has reported outside any operation. Only a rebuild adds the keys of
+   * customers.
+   */
   void learn(KeyDescription key) {
     Optional<RegionKey> known = state().key(key.keyId());
     if (known.isPresent() && isSame(known.get().description(), key)) {
@@ -144,7 +147,8 @@ public record KeyReports(DecisionContext context) implements Decider {
                             .formatted(
                                 ReadableTime.utc(at),
                                 String.join(
-                                    " ", KeyAlias.arguments(state(), key.keyId(), key.region()))))
+                                    " ",
+                                    KeyDisplayNames.arguments(state(), key.keyId(), key.region()))))
                 .orElse("until the key is enabled"));
   }
 }

@@ -3,12 +3,12 @@ package io.sealift.coordinator.decision.key;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.BackupSigners;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.KeyRingRecord.Problem;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.KeyId;
@@ -63,8 +63,9 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether this report may change the recorded problem of the key ring. Agents of a region may see different rings. A problem stays until its agent withdraws it or
-   * leaves. An agent that does not start counts only if no other one runs.
+   * Whether this report may change the recorded problem of the key ring. Agents of a region may see
+   * different rings. A problem stays until its agent withdraws it or leaves. An agent that does not
+   * start counts only if no other one runs.
    */
   private boolean isBelieved(
       KeyRingChecked report, KeyRingRecord known, Optional<KeyRingFindings> found) {

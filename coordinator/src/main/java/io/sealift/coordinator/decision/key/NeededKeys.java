@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
@@ -54,7 +54,10 @@ public record NeededKeys(Changes changes, RegionId region) {
         && !Restore.holds(state, region);
   }
 
-  /** Stops listing a key as needed after a rebuild has added it. That rebuild also reads the key's snapshots. */
+  /**
+   * Stops listing a key as needed after a rebuild has added it. That rebuild also reads the key's
+   * snapshots.
+   */
   void added(RegionKey key) {
     keys()
         .find(key.description().keyId())

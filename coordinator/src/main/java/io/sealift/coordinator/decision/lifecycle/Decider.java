@@ -6,15 +6,16 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.JobEvents;
 import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 
 /**
- * Makes the engine's decisions about one subject, such as keys or imports. A decider keeps nothing from one batch to the next, so a caller
- * creates one where it needs it, and passes on its own context.
+ * Makes the engine's decisions about one subject, such as keys or imports. A decider keeps nothing
+ * from one batch to the next, so a caller creates one where it needs it, and passes on its own
+ * context.
  */
 public interface Decider {
   DecisionContext context();

@@ -6,7 +6,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NamedVersions;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageStatus;
@@ -20,9 +20,12 @@ public record HoldDecider(DecisionContext context) implements Decider {
     return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());
   }
 
-/** Adds a hold, and returns its id. Idempotent.
- * @throws RefusedException if the account has no such image, or {@link HoldRules#requireAllowed} refuses the hold
- */
+  /**
+   * Adds a hold, and returns its id. Idempotent.
+   *
+   * @throws RefusedException if the account has no such image, or {@link HoldRules#requireAllowed}
+   *     refuses the hold
+   */
   public String add(AccountId account, CatalogCommand.AddHold request) {
     Image image = own(account, request.imageId());
     for (Hold hold : Hold.on(state(), image.imageId())) {
@@ -49,9 +52,12 @@ public record HoldDecider(DecisionContext context) implements Decider {
     return hold.holdId();
   }
 
-/** Removes a hold, and returns its id.
- * @throws RefusedException if the account has no such image, with {@code NOT_FOUND} for an unknown hold, or with {@code NOT_PERMITTED} if a scoped access key did not add the hold
- */
+  /**
+   * Removes a hold, and returns its id.
+   *
+   * @throws RefusedException if the account has no such image, with {@code NOT_FOUND} for an
+   *     unknown hold, or with {@code NOT_PERMITTED} if a scoped access key did not add the hold
+   */
   public String remove(AccountId account, CatalogCommand.RemoveHold request) {
     Image image = own(account, request.imageId());
     Hold hold =
@@ -89,7 +95,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes the image of a cancelled copy. An image with holds is kept and marked as failed, because linked disks refer to its id.
+   * Removes the image of a cancelled copy. An image with holds is kept and marked as failed,
+   * because linked disks refer to its id.
    */
   void cancelled(Image image) {
     if (Hold.on(state(), image.imageId()).isEmpty()) {

@@ -13,12 +13,12 @@ import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -66,9 +66,13 @@ public final class ImportDecider implements Decider {
     return context;
   }
 
-  /** Starts the job that the import needs, if it needs a new one. 
- * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request breaks a rule of imports or copies
- */
+  /**
+   * Starts the job that the import needs, if it needs a new one.
+   *
+   * @throws RefusedException with {@code IMPORT_RUNNING} while another client imports the same
+   *     build, with {@code TOKEN_REUSED} if the token belongs to another request, or if the request
+   *     breaks a rule of imports or copies
+   */
   public ImportAnswer decide() {
     Optional<CopyJobId> earlier = jobs().accepted(account, request.requestToken(), request);
     ImportComparison comparison = new ImportComparison(state(), account, request, this::isInScope);
@@ -159,7 +163,10 @@ public final class ImportDecider implements Decider {
     }
   }
 
-  /** Copies the version from another region instead of uploading it, or joins a running copy. {@link CopyRules} refuses the request if that copy uses another encryption key. */
+  /**
+   * Copies the version from another region instead of uploading it, or joins a running copy. {@link
+   * CopyRules} refuses the request if that copy uses another encryption key.
+   */
   private ImportAnswer copy(ImportComparison comparison, ImportVerdict verdict) {
     Image source = verdict.image().orElseThrow();
     if (hasScope() && request.disks().isEmpty()) {
@@ -204,7 +211,10 @@ public final class ImportDecider implements Decider {
         .build();
   }
 
-  /** Answers a repeated request with the job that its token has created. If that job is an upload, the request continues it. */
+  /**
+   * Answers a repeated request with the job that its token has created. If that job is an upload,
+   * the request continues it.
+   */
   private ImportAnswer repeated(ImportComparison comparison, CopyJobId job) {
     boolean isCopy = state().job(job).filter(known -> known.kind() == JobKind.COPY).isPresent();
     return answer(comparison, ImportVerdict.of(isCopy ? Outcome.COPIES : Outcome.CONTINUES), job);

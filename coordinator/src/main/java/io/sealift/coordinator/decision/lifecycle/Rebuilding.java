@@ -5,12 +5,12 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
@@ -26,9 +26,12 @@ import java.util.Optional;
  * the agent's look at the store and the decision must still be known as garbage.
  */
 public record Rebuilding(DecisionContext context) implements Decider {
-/** Checks a request for a rebuild, and returns its region.
- * @throws RefusedException if the caller is no administrator or the region is unknown, or with {@code CONFLICT} if the region is being rebuilt or awaits its comparison after a restore
- */
+  /**
+   * Checks a request for a rebuild, and returns its region.
+   *
+   * @throws RefusedException if the caller is no administrator or the region is unknown, or with
+   *     {@code CONFLICT} if the region is being rebuilt or awaits its comparison after a restore
+   */
   public static RegionId allowed(
       ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
     new AccountResources(state, caller).requireAdministrator();
@@ -50,7 +53,10 @@ public record Rebuilding(DecisionContext context) implements Decider {
     return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of(), false);
   }
 
-  /** Starts another rebuild if an earlier one has skipped snapshots because of a key that is usable now. */
+  /**
+   * Starts another rebuild if an earlier one has skipped snapshots because of a key that is usable
+   * now.
+   */
   public void readUnread(RegionId region) {
     ClusterState state = state();
     UnreadSnapshots unread = UnreadSnapshots.of(state, region);

@@ -7,11 +7,11 @@ import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.RefusedException;
@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and announces each change. The removal of a share is refused if the account could still see one of the images through a wider share.
+ * Decides the commands about shares, and announces each change. The removal of a share is refused
+ * if the account could still see one of the images through a wider share.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
-/** Adds and removes shares, and returns the shared name, version or image id.
- * @throws RefusedException if the owner has no such image, a receiver is invalid, or an image would have too many shares
- */
+  /**
+   * Adds and removes shares, and returns the shared name, version or image id.
+   *
+   * @throws RefusedException if the owner has no such image, a receiver is invalid, or an image
+   *     would have too many shares
+   */
   public String change(AccountId owner, NameCommand.ChangeShares command) {
     return change(ImageReference.requireOwn(state(), owner, command.image()), command);
   }
@@ -38,7 +42,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
     }
     Optional<VersionId> version = reference.named(command.image());
     Subject subject = version.map(Subject::of).orElse(Subject.of(named.id()));
-    List<Image> images = subject.images(state()).flatMap(id -> state().image(id).stream()).toList();
+    List<Image> images =
+        state().names().coveredBy(subject).flatMap(id -> state().image(id).stream()).toList();
     // Removal cascades: from a name to the shares of its versions, and to those of their images.
     command.remove().forEach(name -> remove(subject, name));
     images.forEach(image -> changeImage(image, List.of(), command.remove()));
@@ -52,9 +57,12 @@ public record ShareDecider(DecisionContext context) implements Decider {
     return version.map(VersionId::toString).orElse(named.id().name());
   }
 
-/** Ends a share at its receiver's request, and returns the name, version or image id.
- * @throws RefusedException if the receiver cannot see the image, or with {@code INVALID} if it owns the image
- */
+  /**
+   * Ends a share at its receiver's request, and returns the name, version or image id.
+   *
+   * @throws RefusedException if the receiver cannot see the image, or with {@code INVALID} if it
+   *     owns the image
+   */
   public String drop(AccountId receiver, String image) {
     ImageReference reference = ImageReference.require(state(), receiver, image);
     if (reference.named().id().account().equals(receiver)) {
@@ -65,9 +73,12 @@ public record ShareDecider(DecisionContext context) implements Decider {
         reference, new NameCommand.ChangeShares(image, List.of(), List.of(receiver.value())));
   }
 
-  /** Adds and removes the shares of one image, and returns the image's id. A request that names no account changes nothing, in any state of the image. 
- * @throws RefusedException if {@link ImageRules#toShare} refuses the request
- */
+  /**
+   * Adds and removes the shares of one image, and returns the image's id. A request that names no
+   * account changes nothing, in any state of the image.
+   *
+   * @throws RefusedException if {@link ImageRules#toShare} refuses the request
+   */
   public String changeImage(AccountId owner, CatalogCommand.ShareImage request) {
     Image image = ImageRules.toShare(state(), policy().catalog(), owner, request);
     Subject subject = Subject.of(image.imageId());
@@ -96,7 +107,10 @@ public record ShareDecider(DecisionContext context) implements Decider {
     return true;
   }
 
-  /** Ends the account's shares of the subject. That includes a suspended share, because the confirmation of a restore would bring it back. */
+  /**
+   * Ends the account's shares of the subject. That includes a suspended share, because the
+   * confirmation of a restore would bring it back.
+   */
   private void remove(Subject subject, String account) {
     Share.withSuspended(state(), subject).stream()
         .filter(share -> share.account().value().equals(account))
@@ -109,16 +123,19 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends those shares of a name that no longer cover any image. No list shows them, and they would cover a later image of the
-   * same name.
+   * Ends those shares of a name that no longer cover any image. No list shows them, and they would
+   * cover a later image of the same name.
    */
   void endUnused(NameId nameId) {
     Share.withSuspended(state(), Subject.of(nameId)).stream()
-        .filter(share -> share.subject().images(state()).findAny().isEmpty())
+        .filter(share -> state().names().coveredBy(share.subject()).findAny().isEmpty())
         .forEach(this::end);
   }
 
-  /** Ends all shares of an image. Must be called before the removal of the image, because the events name its version. */
+  /**
+   * Ends all shares of an image. Must be called before the removal of the image, because the events
+   * name its version.
+   */
   void endAll(ImageId imageId) {
     Share.withSuspended(state(), Subject.of(imageId)).forEach(this::end);
   }

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
@@ -61,8 +61,8 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes the {@link Mismatch} reports about a snapshot that is healthy again. They include those about the image's other disks,
-   * because a failed task does not always name one disk.
+   * Removes the {@link Mismatch} reports about a snapshot that is healthy again. They include those
+   * about the image's other disks, because a failed task does not always name one disk.
    */
   private void cured(SnapshotId id) {
     Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
@@ -92,8 +92,8 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the finished images that use the snapshot. Skips failed images, although they still name their disks. Such an image comes back only as a
-   * whole, from a manifest.
+   * Returns the finished images that use the snapshot. Skips failed images, although they still
+   * name their disks. Such an image comes back only as a whole, from a manifest.
    */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();

@@ -90,9 +90,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
-  /**
-   * Replaces a target's tasks after a change of its source, which may list further segments.
-   */
+  /** Replaces a target's tasks after a change of its source, which may list further segments. */
   void sourceChanged(TargetCopy target) {
     dropTasks(target.id());
     if (target.state() instanceof TargetState.Committing
@@ -154,7 +152,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       Snapshot made = state().snapshot(id).orElseThrow();
       // A source that has now sent the right bytes is trusted again.
       made.source().ifPresent(from -> changes().remove(target.reporter().key(from.snapshotId())));
-      Repair.replacedBy(state(), made).ifPresent(broken -> swap(broken, made));
+      state().references().replacedBy(made).ifPresent(broken -> swap(broken, made));
     }
     evaluateJob(target.jobId());
   }
@@ -169,8 +167,9 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Fails a target, unless its region awaits its comparison. After a restore, the target may have succeeded long ago. So it
-   * stays open until its region is compared, and its rights are checked again then.
+   * Fails a target, unless its region awaits its comparison. After a restore, the target may have
+   * succeeded long ago. So it stays open until its region is compared, and its rights are checked
+   * again then.
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
     if (!isHeld(target)) {
@@ -187,9 +186,12 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     evaluateJob(target.jobId());
   }
 
-/** Cancels a target, and discards its snapshots.
- * @throws RefusedException with {@code CONFLICT} if the target is partly committed and its region awaits its comparison after a restore
- */
+  /**
+   * Cancels a target, and discards its snapshots.
+   *
+   * @throws RefusedException with {@code CONFLICT} if the target is partly committed and its region
+   *     awaits its comparison after a restore
+   */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
       // The comparison has already counted some of the disks. If they were deleted now, it could
@@ -274,9 +276,12 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     }
   }
 
-  /** Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting only now costs one journal record for each disk. */
+  /**
+   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting
+   * only now costs one journal record for each disk.
+   */
   private void removeSegments(SnapshotId snapshotId) {
-    long received = RegionTraffic.uncounted(state(), snapshotId);
+    long received = state().segments().uncountedTraffic(snapshotId);
     if (received > 0) {
       RegionId region = state().snapshot(snapshotId).orElseThrow().region();
       changes().put(RegionTraffic.of(state(), region).plus(received, now()));

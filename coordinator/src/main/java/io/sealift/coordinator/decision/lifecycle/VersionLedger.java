@@ -8,11 +8,11 @@ import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * Keeps the records of versions in step with their images, and announces each change of a status.
  */
 public record VersionLedger(DecisionContext context) implements Decider {
-  /** Creates the record of the image's version, if the version is new. Must be called after the image was added to the state. Under a replication rule, a new version waits for its release. */
+  /**
+   * Creates the record of the image's version, if the version is new. Must be called after the
+   * image was added to the state. Under a replication rule, a new version waits for its release.
+   */
   public void entered(Image image) {
     entered(image, Optional.empty(), Optional.empty(), Optional.empty());
   }
@@ -87,7 +90,10 @@ public record VersionLedger(DecisionContext context) implements Decider {
         .ifPresent(changes()::put);
   }
 
-  /** Updates the version after one of its images is finished. Without a replication rule, a version is released when its first image becomes available. */
+  /**
+   * Updates the version after one of its images is finished. Without a replication rule, a version
+   * is released when its first image becomes available.
+   */
   public void finished(Image image) {
     VersionId id = image.version();
     if (new NamedVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
@@ -104,7 +110,8 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Withdraws a new version that has a withdrawn build. Imports and copies of such a build are refused, but a rebuild, an image from snapshots or a renaming can still create the version.
+   * Withdraws a new version that has a withdrawn build. Imports and copies of such a build are
+   * refused, but a rebuild, an image from snapshots or a renaming can still create the version.
    */
   public void keepWithdrawn(VersionId id) {
     NameRecord record = NameRecord.of(state(), id.nameId());
@@ -134,7 +141,8 @@ public record VersionLedger(DecisionContext context) implements Decider {
       NameRecord record = NameRecord.of(state(), id.nameId());
       // The rule ends with the name's last image, because no user could see or stop it afterwards.
       // But a push key must not end the need for signatures by cancelling the first import.
-      NameRecord next = new NameRecord(
+      NameRecord next =
+          new NameRecord(
               id.nameId(),
               named.highestNumber() < id.number() ? id.number() : record.deletedUpTo(),
               record
@@ -153,7 +161,10 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Stores a version's creation time if all its images are younger, for example because the oldest image was deleted or copied again. */
+  /**
+   * Stores a version's creation time if all its images are younger, for example because the oldest
+   * image was deleted or copied again.
+   */
   public void existedAt(VersionId id, Instant time) {
     Version version = Version.of(state(), id);
     Instant first = version.createdAt().filter(time::isAfter).orElse(time);
@@ -205,12 +216,18 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Advances the name's decision stamp after a change of an image's boot facts, so that no site can replay the old facts to its hosts. */
+  /**
+   * Advances the name's decision stamp after a change of an image's boot facts, so that no site can
+   * replay the old facts to its hosts.
+   */
   public void changedBuild(Image image) {
     count(image.version().nameId(), 0);
   }
 
-  /** Advances the name's decision stamp for a release. The release of version 1 is exempt, because no older signed entry could be replayed. So most names need no record. */
+  /**
+   * Advances the name's decision stamp for a release. The release of version 1 is exempt, because
+   * no older signed entry could be replayed. So most names need no record.
+   */
   private void countRelease(VersionId id) {
     if (Version.of(state(), id).has(Status.RELEASED)
         && (id.number() > 1 || NameRecord.of(state(), id.nameId()).decided().isPresent())) {
@@ -219,8 +236,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Advances the name's decision stamp, but only for a deletion that can move hosts to an older version. Each new stamp sends a page of the view to every site of the
-   * name, and retention deletes old versions all the time.
+   * Advances the name's decision stamp, but only for a deletion that can move hosts to an older
+   * version. Each new stamp sends a page of the view to every site of the name, and retention
+   * deletes old versions all the time.
    */
   private void countDeletion(Image image) {
     Version version = Version.of(state(), image.version());

@@ -3,8 +3,6 @@ package io.sealift.coordinator.decision.message;
 import io.sealift.coordinator.decision.lifecycle.CommitBatch;
 import io.sealift.coordinator.rules.Hubs;
 import io.sealift.coordinator.rules.OlderVersions;
-import io.sealift.coordinator.state.CatalogEntry;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Garbage;
@@ -14,6 +12,8 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.message.CommittedSnapshot;
@@ -121,7 +121,10 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
     OlderVersions older = new OlderVersions(state);
     // After a stall, the older version is left out: one of its files may have caused it. So is an
     // image that is no longer shared.
-    Optional<SnapshotId> base = target.transfer() != Transfer.FULL && !task.hasStalled() ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent()) : Optional.empty();
+    Optional<SnapshotId> base =
+        target.transfer() != Transfer.FULL && !task.hasStalled()
+            ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())
+            : Optional.empty();
     // A base with the same digest needs no patch: only its damaged blocks are sent, in full.
     Optional<TransferTicket.Older> patched =
         base.flatMap(state::snapshot)
@@ -150,7 +153,9 @@ public record TaskMessages(ClusterState state, TaskTickets tickets, TextSigner e
   }
 
   /**
-   * Returns the transfer mode. A replication rule's copy uses {@code COMPACT} instead of {@code AUTO}, because its patch serves many sites, and their links may be metered. A disk that is stored uncompressed is exempt, because compressed lengths would leak information about it.
+   * Returns the transfer mode. A replication rule's copy uses {@code COMPACT} instead of {@code
+   * AUTO}, because its patch serves many sites, and their links may be metered. A disk that is
+   * stored uncompressed is exempt, because compressed lengths would leak information about it.
    */
   private Transfer transfer(TargetCopy target, Snapshot disk) {
     return target.transfer() == Transfer.AUTO

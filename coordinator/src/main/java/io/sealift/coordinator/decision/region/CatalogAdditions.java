@@ -5,12 +5,10 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.CatalogEntry;
 import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -18,6 +16,8 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
@@ -191,7 +191,9 @@ record CatalogAdditions(
   }
 
   /**
-   * Fails the image's unfinished target from a restored backup, because a later retry or repair may have given the image other disks. Returns false if the target is not from a backup, and keeps running.
+   * Fails the image's unfinished target from a restored backup, because a later retry or repair may
+   * have given the image other disks. Returns false if the target is not from a backup, and keeps
+   * running.
    */
   private boolean endsOpenTarget(ImageId id) {
     Optional<TargetCopy> open =
@@ -225,7 +227,7 @@ record CatalogAdditions(
     boolean isNewVersion = state().names().images(version).isEmpty();
 
     // A deleted version returns as withdrawn. Its entry's signature is still valid, so a region
-// could otherwise make the version the latest.
+    // could otherwise make the version the latest.
     boolean wasDeleted =
         isNewVersion && version.number() <= NameRecord.of(state(), version.nameId()).deletedUpTo();
     Image image =
@@ -295,7 +297,9 @@ record CatalogAdditions(
   }
 
   /**
-   * Restores the publishers' signatures, and verifies each again: an adopted entry may be forged, and a signature is valid for only one version number. Also restores the status "unsigned", so that a version which its rule had refused is not released.
+   * Restores the publishers' signatures, and verifies each again: an adopted entry may be forged,
+   * and a signature is valid for only one version number. Also restores the status "unsigned", so
+   * that a version which its rule had refused is not released.
    */
   private void restoreSignatures(
       VersionId id, CatalogEntry.OfImage described, boolean isNewVersion) {

@@ -2,10 +2,10 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.CatalogEntry;
-import io.sealift.coordinator.state.CatalogEntry.OfImage;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.CatalogEntry.OfImage;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.Remedy;
@@ -25,10 +25,16 @@ import java.util.stream.Stream;
  * administrator adopts it. Confined to the engine's thread.
  */
 final class EntryTrust implements Decider {
-  /** The highest version number that an unsigned entry may claim. No real name reaches it, and a forged entry still leaves nine tenths of the numbers free. */
+  /**
+   * The highest version number that an unsigned entry may claim. No real name reaches it, and a
+   * forged entry still leaves nine tenths of the numbers free.
+   */
   private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
 
-  /** How far in the future an unsigned entry may be dated. The clock of the lost server may have been wrong. */
+  /**
+   * How far in the future an unsigned entry may be dated. The clock of the lost server may have
+   * been wrong.
+   */
   private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
 
   private final DecisionContext context;

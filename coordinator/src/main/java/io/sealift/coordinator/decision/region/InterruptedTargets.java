@@ -2,9 +2,9 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import java.util.List;
@@ -21,7 +21,8 @@ record InterruptedTargets(DecisionContext context) implements Decider {
   /**
    * Fails the target.
    *
-   * @param missing a disk that is missing or unreadable in the store, even if the journal knows its manifest
+   * @param missing a disk that is missing or unreadable in the store, even if the journal knows its
+   *     manifest
    */
   void end(TargetCopy target, Optional<SnapshotId> missing, FailureCode code, String reason) {
     ClusterState state = state();

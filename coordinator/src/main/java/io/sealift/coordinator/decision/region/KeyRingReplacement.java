@@ -6,7 +6,6 @@ import io.sealift.coordinator.decision.key.KeyReports;
 import io.sealift.coordinator.decision.key.NeededKeys;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -14,6 +13,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
@@ -29,9 +29,12 @@ import java.util.stream.Stream;
  * ring, the region takes the next ring that an agent finds or creates.
  */
 public record KeyRingReplacement(DecisionContext context) implements Decider {
-  /** Accepts the loss, and returns the id of the operation that lists the lost keys and images.
- *
- * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the key ring is neither missing nor outdated */
+  /**
+   * Accepts the loss, and returns the id of the operation that lists the lost keys and images.
+   *
+   * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
+   *     key ring is neither missing nor outdated
+   */
   public String accept(AccountId account, RegionId region, Effect effect) {
     ClusterState state = state();
     new AccountResources(state, account).requireAdministrator();

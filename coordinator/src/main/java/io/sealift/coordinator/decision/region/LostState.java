@@ -5,9 +5,9 @@ import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.EndedTerms;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UsedNumber;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
@@ -18,10 +18,14 @@ import io.sealift.protocol.view.SiteImage;
 import java.util.Optional;
 
 /**
- * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof of a loss is a position that a coordinator or a site has seen, and that the journal lacks. The restore dates the journal later than that position, so a proof cannot be replayed.
+ * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof
+ * of a loss is a position that a coordinator or a site has seen, and that the journal lacks. The
+ * restore dates the journal later than that position, so a proof cannot be replayed.
  */
 public record LostState(DecisionContext context) implements Decider {
-  /** The length of a term's random id: about 50 bits. Sites send the id each minute, so it is short. */
+  /**
+   * The length of a term's random id: about 50 bits. Sites send the id each minute, so it is short.
+   */
   private static final int TERM_CHARACTERS = 10;
 
   /**
@@ -68,7 +72,10 @@ public record LostState(DecisionContext context) implements Decider {
             (key, entity) -> entity.ifPresentOrElse(changes()::put, () -> changes().remove(key)));
   }
 
-  /** Keeps a version number from being used again, if a coordinator has signed the entry that names it. */
+  /**
+   * Keeps a version number from being used again, if a coordinator has signed the entry that names
+   * it.
+   */
   public void numberSeen(ReportMessage.NumberSeen report) {
     if (!state().work().isRebuilding(report.region())
         || !new SignedImage(report.entry(), report.signature()).isSignedBy(context.signatures())) {

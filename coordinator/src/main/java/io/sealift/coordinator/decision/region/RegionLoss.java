@@ -3,14 +3,14 @@ package io.sealift.coordinator.decision.region;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Follower;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.Counted;
 import io.sealift.model.FailureCode;
@@ -135,7 +135,10 @@ record RegionLoss(DecisionContext context) implements Decider {
     return named.rule().map(rule -> KeptVersions.of(named, rule));
   }
 
-  /** Whether a replication rule will copy the lost image again. False if keys were lost and the copy needs a customer's key. */
+  /**
+   * Whether a replication rule will copy the lost image again. False if keys were lost and the copy
+   * needs a customer's key.
+   */
   private static boolean refills(KeptVersions kept, Image image, FailureCode loss) {
     RegionId region = image.region();
     KeyReference key =
@@ -146,7 +149,8 @@ record RegionLoss(DecisionContext context) implements Decider {
   }
 
   /**
-   * Adds to the report the {@code image follow} commands that must be run again on a replaced machine. If no host is known, as may happen after a restore, it adds a general hint.
+   * Adds to the report the {@code image follow} commands that must be run again on a replaced
+   * machine. If no host is known, as may happen after a restore, it adds a general hint.
    */
   static Operation.Kind withCommandsOf(List<Follower> hosts, Operation.Kind losses) {
     Stream<String> commands =

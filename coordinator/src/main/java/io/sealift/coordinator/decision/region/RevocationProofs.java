@@ -12,7 +12,6 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
@@ -21,6 +20,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Suspended;
 import io.sealift.coordinator.state.UsedNumber;
 import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.SignedRevocations;
@@ -108,7 +108,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
   private Optional<String> unshare(NameId name, String id) {
     Share.Subject whole = Share.Subject.of(name);
     Optional<Share> share =
-        Stream.concat(Stream.of(whole), whole.images(state()).map(Share.Subject::of))
+        Stream.concat(Stream.of(whole), state().names().coveredBy(whole).map(Share.Subject::of))
             .flatMap(subject -> Share.withSuspended(state(), subject).stream())
             .filter(each -> each.id().equals(id))
             .findAny();

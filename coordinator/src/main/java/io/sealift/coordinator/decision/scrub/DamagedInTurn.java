@@ -1,7 +1,7 @@
 package io.sealift.coordinator.decision.scrub;
 
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import java.util.ArrayList;
@@ -12,7 +12,8 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a region's damaged snapshots in round-robin order, a few with each call. So a turn of the engine stays short even when a whole store is damaged. Confined to the engine's thread.
+ * Goes through a region's damaged snapshots in round-robin order, a few with each call. So a turn
+ * of the engine stays short even when a whole store is damaged. Confined to the engine's thread.
  */
 public final class DamagedInTurn {
   private static final int AT_ONCE = 20;

@@ -33,9 +33,11 @@ public record Scrubs(DecisionContext context) implements Decider {
   private static final int SNAPSHOTS_PER_STEP = 32;
   private static final int SKIPPED_PER_STEP = 1_000;
 
-/** Changes the interval and the rate of a region's scrub.
- * @throws RefusedException with {@code INVALID} if either value is out of range
- */
+  /**
+   * Changes the interval and the rate of a region's scrub.
+   *
+   * @throws RefusedException with {@code INVALID} if either value is out of range
+   */
   public void set(RegionId region, RegionChange wanted) {
     Scrub scrub = Scrub.of(state(), region);
     long every = wanted.scrubEverySeconds().orElse(scrub.everySeconds());
@@ -50,17 +52,21 @@ public record Scrubs(DecisionContext context) implements Decider {
     changes()
         .ensure(
             new Scrub(
-                scrub.region(), every, rate, every > 0 ? scrub.pass() : Optional.empty(), scrub.last()));
+                scrub.region(),
+                every,
+                rate,
+                every > 0 ? scrub.pass() : Optional.empty(),
+                scrub.last()));
   }
 
   public void advance(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
-    if (scrub.hasStep(state())) {
+    if (state().work().hasStep(scrub)) {
       return;
     }
     if (scrub.pass().isPresent()) {
       step(scrub, scrub.pass().get());
-    } else if (scrub.dueAt(state()).filter(due -> isDue(scrub, due)).isPresent()) {
+    } else if (state().health().dueAt(scrub).filter(due -> isDue(scrub, due)).isPresent()) {
       startNow(region);
       advance(region);
     }
@@ -70,15 +76,20 @@ public record Scrubs(DecisionContext context) implements Decider {
   public void startNow(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.everySeconds() <= 0) {
-return;
-}
-state().health().oldest(region)
+      return;
+    }
+    state()
+        .health()
+        .oldest(region)
         .ifPresent(
             oldest ->
                 changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
-  /** Whether the next scrub pass is due. A pass or snapshot that a wrong clock has dated in the future must not delay it. */
+  /**
+   * Whether the next scrub pass is due. A pass or snapshot that a wrong clock has dated in the
+   * future must not delay it.
+   */
   private boolean isDue(Scrub scrub, Instant due) {
     Instant recent = now().minusSeconds(scrub.everySeconds());
     boolean hasRun =
@@ -95,7 +106,10 @@ state().health().oldest(region)
     return now().plus(Duration.ofDays(1));
   }
 
-  /** Returns the next snapshot to check. Skips snapshots that were created after the pass began, but not those that a wrong clock has dated in the future. */
+  /**
+   * Returns the next snapshot to check. Skips snapshots that were created after the pass began, but
+   * not those that a wrong clock has dated in the future.
+   */
   private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
     Optional<Snapshot> found = state().health().at(region, position);
     return found

@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.state.ClusterState;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
@@ -11,6 +10,7 @@ import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -31,7 +31,10 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
   /** The placeholder job id of the tasks that check suspected damage. */
   private static final CopyJobId SUSPICION = new CopyJobId("j-suspicion");
 
-  /** The most open checks of suspected damage in a region. Further suspicions are dropped, because another region could invent any number. */
+  /**
+   * The most open checks of suspected damage in a region. Further suspicions are dropped, because
+   * another region could invent any number.
+   */
   private static final int SUSPICIONS_PER_REGION = 32;
 
   private static final String DAMAGED =
@@ -118,7 +121,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         Instant started = verification.startedAt().orElse(operation.createdAt());
         passed(id, started);
         // Only a user's verification clears mismatch reports. A scrub does not, because a hostile
-// region can claim to pass every check.
+        // region can claim to pass every check.
         Mismatch.of(state(), id).stream()
             .filter(mismatch -> !mismatch.since().isAfter(started))
             .forEach(mismatch -> changes().remove(mismatch.key()));

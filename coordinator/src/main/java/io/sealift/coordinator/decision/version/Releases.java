@@ -3,15 +3,16 @@ package io.sealift.coordinator.decision.version;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
+import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
@@ -21,14 +22,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code latest} moves only to a version that all required regions have,
- * unless they are absent for too long, or a user forces it.
+ * Releases, withdraws and rolls back the versions of a name. Under a replication rule, {@code
+ * latest} moves only to a version that all required regions have, unless they are absent for too
+ * long, or a user forces it.
  */
 public record Releases(DecisionContext context, NamedVersions named) implements Decider {
   private static final String FIELD = "imageId";
 
   private List<RegionId> required() {
-    return named.rule().map(rule -> rule.awaited(state())).orElse(List.of());
+    return named.rule().map(rule -> AwaitedRegions.of(state(), rule)).orElse(List.of());
   }
 
   private int latest() {
@@ -78,8 +80,8 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Takes the versions without a required signature out of the release queue, and puts back those that have
-   * got one.
+   * Takes the versions without a required signature out of the release queue, and puts back those
+   * that have got one.
    */
   void followSignatures() {
     for (Version version : named.newestFirst().toList()) {
@@ -120,10 +122,13 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         .forEach(version -> ledger().move(version, Status.SKIPPED));
   }
 
-  /** Releases a version at a user's request, or ends its withdrawal.
- *
- * @param force true to release it although required regions lack it; all other checks still apply
- * @throws RefusedException with {@code CONFLICT} if the version is unfinished, lacks a required signature or a required region, or a restore awaits its confirmation */
+  /**
+   * Releases a version at a user's request, or ends its withdrawal.
+   *
+   * @param force true to release it although required regions lack it; all other checks still apply
+   * @throws RefusedException with {@code CONFLICT} if the version is unfinished, lacks a required
+   *     signature or a required region, or a restore awaits its confirmation
+   */
   public void release(Version version, boolean force) {
     boolean isUnsigned = !version.has(Status.RELEASED) && named.lacksSignature(version);
     if ((isUnsigned || !named.isFinished(version)) && version.has(Status.WITHDRAWN)) {
@@ -163,7 +168,8 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a replication rule, these versions wait like new versions.
+   * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a
+   * replication rule, these versions wait like new versions.
    */
   void endWithdrawal(int number) {
     new RevocationLog(context).version(named.id().version(number), false);
@@ -224,9 +230,13 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
     }
   }
 
-/** Withdraws a version, and all other versions with the same build.
- * @throws RefusedException with {@code CONFLICT} if {@code latest} would move to an incomplete version and {@code force} is false, or if an unsigned or unfinished version has the build of a valid one
- */
+  /**
+   * Withdraws a version, and all other versions with the same build.
+   *
+   * @throws RefusedException with {@code CONFLICT} if {@code latest} would move to an incomplete
+   *     version and {@code force} is false, or if an unsigned or unfinished version has the build
+   *     of a valid one
+   */
   public void withdraw(Version version, boolean force) {
     for (Version equal : withdrawnWith(version)) {
       leave(equal, force);
@@ -241,7 +251,8 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
 
   /**
    * Returns all versions of the build. The oldest is first, so that the latest cannot step back to
-   * one of them. An importer can claim any digest, so withdrawing an unfinished version must not withdraw a finished one.
+   * one of them. An importer can claim any digest, so withdrawing an unfinished version must not
+   * withdraw a finished one.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = named.equalTo(version);
@@ -268,8 +279,8 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
   }
 
   /**
-   * Prepares the move of {@code latest} before a released version is withdrawn or deleted. Under a rule, {@code latest} must not move to an
-   * incomplete version.
+   * Prepares the move of {@code latest} before a released version is withdrawn or deleted. Under a
+   * rule, {@code latest} must not move to an incomplete version.
    */
   void leave(Version version, boolean force) {
     if (named.rule().isPresent() && version.number() == latest() && !earlier(version).isEmpty()) {
@@ -289,7 +300,10 @@ public record Releases(DecisionContext context, NamedVersions named) implements 
         && named.rollbackObstacles(version.id(), required()).isEmpty();
   }
 
-  /** Lets {@code latest} fall back to the previous released version, and skips that version only if no region can use it. */
+  /**
+   * Lets {@code latest} fall back to the previous released version, and skips that version only if
+   * no region can use it.
+   */
   private void stepBack(Version latest, boolean force) {
     List<Version> earlier = earlier(latest);
     if (earlier.stream().anyMatch(this::canFollowRollback)) {

@@ -5,6 +5,8 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.TargetSources;
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.RuleCopies;
 import io.sealift.coordinator.rules.RuleCopies.Present;
@@ -15,11 +17,9 @@ import io.sealift.coordinator.rules.RuleRetry;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.HeldName;
-import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
@@ -28,6 +28,7 @@ import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
@@ -41,7 +42,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the versions that a replication rule wants with the images that exist, and then releases, copies and deletes. Like a Kubernetes controller it is level-triggered: it reads only the state, so it cannot miss an event, and it changes nothing once the state matches the rule.
+ * Compares the versions that a replication rule wants with the images that exist, and then
+ * releases, copies and deletes. Like a Kubernetes controller it is level-triggered: it reads only
+ * the state, so it cannot miss an event, and it changes nothing once the state matches the rule.
  */
 public record Replicator(DecisionContext context) implements Decider {
   /**
@@ -51,7 +54,10 @@ public record Replicator(DecisionContext context) implements Decider {
 
   private static final int DELETED_AT_ONCE = 50;
 
-  /** Applies the name's replication rule once. Returns the delay until the next run, or empty if none is needed until the name changes. */
+  /**
+   * Applies the name's replication rule once. Returns the delay until the next run, or empty if
+   * none is needed until the name changes.
+   */
   public Optional<Duration> advance(NameId id) {
     NamedVersions named = new NamedVersions(state(), id);
     if (named.rule().isEmpty()) {
@@ -86,9 +92,12 @@ public record Replicator(DecisionContext context) implements Decider {
     return waits ? Optional.of(PAUSE) : retention;
   }
 
-  /** Journals each absence that has reached the rule's maximum wait. Otherwise a release would be late, because the journal's last clock reading can be minutes old. */
+  /**
+   * Journals each absence that has reached the rule's maximum wait. Otherwise a release would be
+   * late, because the journal's last clock reading can be minutes old.
+   */
   private void noteLongAbsences(ReplicationRule rule) {
-    rule.awaited(state()).stream()
+    AwaitedRegions.of(state(), rule).stream()
         .flatMap(region -> RegionAbsence.onRouteTo(state(), region))
         .map(absence -> absence.notedAt(engineTime()))
         .filter(absence -> absence.notedSeconds() >= rule.maxWaitSeconds().orElse(Long.MAX_VALUE))
@@ -125,7 +134,7 @@ public record Replicator(DecisionContext context) implements Decider {
       boolean isNeeded =
           wanted.contains(image.version())
               || KeptVersions.advancesRegion(copies.named(), image)
-              || !Hold.needing(state(), image).isEmpty();
+              || !HoldRules.needing(state(), image).isEmpty();
       if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
         record(image.version(), region, Optional.empty());
         lifecycle().cancel(target);

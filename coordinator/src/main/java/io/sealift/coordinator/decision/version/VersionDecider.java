@@ -16,11 +16,11 @@ import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
-import io.sealift.coordinator.state.NamedVersions;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.NamedVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
@@ -39,9 +39,13 @@ import java.util.stream.Stream;
 public record VersionDecider(DecisionContext context, AccountId account) implements Decider {
   private static final String FIELD = "imageId";
 
-/** Carries out the command, and returns its outcome.
- * @throws RefusedException if the command breaks a rule, for example with {@code NO_SUCH_IMAGE}, with {@code NOT_PERMITTED} for another account's image, or with {@code CONFLICT} if the version's status, a pin or a replication rule forbids it
- */
+  /**
+   * Carries out the command, and returns its outcome.
+   *
+   * @throws RefusedException if the command breaks a rule, for example with {@code NO_SUCH_IMAGE},
+   *     with {@code NOT_PERMITTED} for another account's image, or with {@code CONFLICT} if the
+   *     version's status, a pin or a replication rule forbids it
+   */
   public String decide(NameCommand command) {
     if (command instanceof NameCommand.Replicate replicate) {
       return replicate(replicate.change());
@@ -99,8 +103,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Removes the name's replication rule. Afterwards no version waits for other regions, but an unsigned one waits for a user.
-   * Running copies go on as ordinary jobs.
+   * Removes the name's replication rule. Afterwards no version waits for other regions, but an
+   * unsigned one waits for a user. Running copies go on as ordinary jobs.
    */
   private String stop(NamedVersions named) {
     if (named.rule().isEmpty()) {
@@ -260,8 +264,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Returns the versions to delete. Unless all are wanted, a name without a number must have a single version. Otherwise a repeated command would delete
-   * the next one.
+   * Returns the versions to delete. Unless all are wanted, a name without a number must have a
+   * single version. Otherwise a repeated command would delete the next one.
    */
   private static List<Version> chosen(ImageReference reference, boolean all) {
     if (reference.number().isPresent()) {
@@ -283,7 +287,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return versions;
   }
 
-  /** Refuses a digest that several versions have. Otherwise a repeated deletion would take the next version with this digest. */
+  /**
+   * Refuses a digest that several versions have. Otherwise a repeated deletion would take the next
+   * version with this digest.
+   */
   private static void requireSingle(NamedVersions named, ImageDigest digest) {
     List<String> versions =
         named.withDigest(digest).map(version -> version.id().toString()).toList();

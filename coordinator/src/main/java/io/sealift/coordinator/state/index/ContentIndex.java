@@ -1,6 +1,6 @@
 package io.sealift.coordinator.state.index;
 
-import io.sealift.coordinator.state.ClusterState;
+import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AccountId;
@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * their sketches. Each search returns a limited number, so it takes no longer with more snapshots.
  */
 public final class ContentIndex {
-  /** How many samples of a sketch are indexed: enough to find a disk that shares a fifth of its data, in 97 of 100 cases. */
+  /**
+   * How many samples of a sketch are indexed: enough to find a disk that shares a fifth of its
+   * data, in 97 of 100 cases.
+   */
   private static final int INDEXED_SAMPLES = 32;
 
   /** The newest snapshots that a search returns for each sample. Rare samples find the old ones. */
@@ -43,10 +46,10 @@ public final class ContentIndex {
     }
   }
 
-  private final ClusterState state;
+  private final Entities state;
   private final Map<Record, Set<Entry>> groups = new HashMap<>();
 
-  ContentIndex(ClusterState state) {
+  ContentIndex(Entities state) {
     this.state = state;
   }
 

@@ -88,7 +88,12 @@ class ArchitectureTest {
   @Test
   void onlyRareDecisionsVisitAllEntitiesOfAKind() {
     Set<String> scans =
-        Set.of("ClusterState.all", "ClusterState.entities", "WorkIndex.openTargets");
+        Set.of(
+            "Entities.all",
+            "Entities.entities",
+            "ClusterState.all",
+            "ClusterState.entities",
+            "WorkIndex.openTargets");
     assertThat(
             ALL.stream()
                 .filter(
@@ -431,15 +436,13 @@ class ArchitectureTest {
 
   @Test
   void noPackagesFormACycle() {
-    holds(
-        slices()
-            .matching("io.sealift.(**)")
-            .should()
-            .beFreeOfCycles()
-            // The indexes are a part of the state. Their own folder is only for readers.
-            .ignoreDependency(
-                resideInAPackage("io.sealift.coordinator.state"),
-                resideInAPackage("io.sealift.coordinator.state.index")));
+    holds(slices().matching("io.sealift.(**)").should().beFreeOfCycles());
+  }
+
+  /** Counts each package together with its subpackages. */
+  @Test
+  void theTopLevelPackagesOfTheCoordinatorFormNoCycle() {
+    holds(slices().matching("io.sealift.coordinator.(*)..").should().beFreeOfCycles());
   }
 
   @Test
@@ -481,7 +484,7 @@ class ArchitectureTest {
             .doNotHaveSimpleName("BillOfMaterials")
             .and()
             // The last two write the options of qemu-img, and read nothing.
-            .haveNameNotMatching(".*\\.(ApiJson|ClientFile|Originals|QemuImg|VmDiskWriter)")
+            .haveNameNotMatching(".*\\.(ApiJson|ClientCodec|Originals|QemuImg|VmDiskWriter)")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(JsonNode.class));

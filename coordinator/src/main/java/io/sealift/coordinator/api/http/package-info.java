@@ -1,8 +1,0 @@
-/**
- * Request handling that all resources share: limits, signatures, strict JSON, errors and event
- * streams. Contains no resources.
- */
-@NullMarked
-package io.sealift.coordinator.api.http;
-
-import org.jspecify.annotations.NullMarked;

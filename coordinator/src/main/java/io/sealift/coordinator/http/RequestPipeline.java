@@ -1,0 +1,279 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.coordinator.account.Authentication;
+import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.Authenticator.Effect;
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.engine.EngineUnavailableException;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.model.TraceParent;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.telemetry.TraceScope;
+import io.sealift.runtime.telemetry.Traces;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClosedException;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the requests of every interface in the same steps: head, signature, body, work, audit,
+ * response. Slow work and work that takes locks runs on the workers. Requests and responses are
+ * used only on their event loop.
+ */
+public final class RequestPipeline {
+  private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
+
+  private final Authenticator authenticator;
+  private final Services services;
+  private final ResponseWriter writer;
+  private final Traces traces = new Traces();
+
+  /**
+   * Services and limits of a pipeline.
+   *
+   * @param workers run slow work and work that takes locks; may refuse tasks
+   */
+  public record Services(
+      Executor workers,
+      ClusterView view,
+      Commands commands,
+      InstantSource clock,
+      CoordinatorAudit audits,
+      int maxEventStreams) {}
+
+  public Services services() {
+    return services;
+  }
+
+  public RequestPipeline(Authenticator authenticator, Services services) {
+    this.authenticator = authenticator;
+    this.services = services;
+    this.writer = new ResponseWriter(services.workers(), services.maxEventStreams());
+  }
+
+  /** An error in the format of an interface, with its code for the audit log. */
+  public record ErrorResponse(String code, Response response) {}
+
+  /** Converts a failure to an error of an interface. */
+  @FunctionalInterface
+  public interface Errors {
+    ErrorResponse of(@Nullable Throwable failure);
+  }
+
+  /** The steps of a request. They run on the given workers. */
+  @FunctionalInterface
+  public interface Steps {
+    CompletionStage<Response> run(Executor scoped, RequestAudit audit);
+  }
+
+  public HttpExchange begin(HttpServerRequest request, String requestId) {
+    request.pause();
+    ConnectionGuard.placeOf(request).awaitBody();
+    return new HttpExchange(
+        Vertx.currentContext(),
+        request,
+        requestId,
+        traces.next(request.headers().getAll(TraceParent.HEADER)));
+  }
+
+  /**
+   * Reads the body.
+   *
+   * @param limit gets the length that has arrived so far; throws to refuse the request
+   */
+  public CompletableFuture<Buffer> body(HttpExchange exchange, IntConsumer limit) {
+    CompletableFuture<Buffer> whole = new CompletableFuture<>();
+    exchange.context().runOnContext(ignored -> read(exchange.request(), limit, whole));
+    return whole;
+  }
+
+  private void read(HttpServerRequest request, IntConsumer limit, CompletableFuture<Buffer> whole) {
+    if (request.headers().contains("expect")) {
+      request.response().writeContinue();
+    }
+    Buffer body = Buffer.buffer();
+    request
+        .handler(
+            part -> {
+              if (whole.isDone()) {
+                return;
+              }
+              try {
+                limit.accept(body.length() + part.length());
+                body.appendBuffer(part);
+              } catch (RefusedException e) {
+                whole.completeExceptionally(e);
+              }
+            })
+        .exceptionHandler(whole::completeExceptionally)
+        .endHandler(
+            end -> {
+              if (!whole.isDone()) {
+                ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
+                place.arrived();
+                place.working();
+                whole.complete(body);
+              }
+            });
+    request.resume();
+  }
+
+  /**
+   * Runs the steps, writes the audit record and then the response.
+   *
+   * @param action the action as the audit log names it
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The last step handles success and failure.
+  public void handle(HttpExchange exchange, String action, Steps steps, Errors errors) {
+    RequestAudit audit =
+        services
+            .audits()
+            .begin(action, exchange.requestId(), Optional.of(exchange.address()))
+            .of(exchange.trace());
+    Executor scoped = TraceScope.over(services.workers(), exchange.trace());
+    CompletableFuture<Response> running;
+    try {
+      running =
+          CompletableFuture.supplyAsync(() -> steps.run(scoped, audit), scoped)
+              .thenCompose(Function.identity())
+              .thenApply(this::admitted);
+    } catch (RejectedExecutionException e) {
+      running = CompletableFuture.failedFuture(e);
+    }
+    running
+        .thenApply(
+            response -> {
+              audit.accepted();
+              return response;
+            })
+        .exceptionally(
+            failure -> {
+              ErrorResponse error = errors.of(rootOf(failure));
+              audit.refused(
+                  rootOf(failure) instanceof RefusedException refused
+                      ? refused.refusal().reason()
+                      : Reason.INTERNAL,
+                  error.code());
+              return error.response();
+            })
+        .thenAccept(response -> write(exchange, response));
+  }
+
+  private Response admitted(Response response) {
+    if (response instanceof Response.Events events && !writer.reserveStream(events.account())) {
+      throw RefusedException.unavailable("server", "has too many event streams");
+    }
+    return response.serialized();
+  }
+
+  /**
+   * Authenticates the caller, names it in the audit record, and checks that its access key allows
+   * the action. An address with many failures no longer gets the reason.
+   *
+   * @param check gets the current time; throws to refuse the caller
+   * @throws RefusedException with the reason of {@code check}, or with {@code TOO_MANY_REQUESTS},
+   *     {@code EXPIRED_ACCESS_KEY}, {@code OUT_OF_SCOPE}, or {@code UNAVAILABLE} if the view is
+   *     outdated
+   */
+  public Authentication authenticate(
+      HttpExchange exchange, RequestAudit audit, Function<Instant, Authentication> check) {
+    authenticator.requireCurrent();
+    Instant now = services.clock().instant();
+    Authentication authentication = authentic(exchange, audit, check, now);
+    authenticator.authorize(authentication.identity(), audit.action(), now);
+    return authentication;
+  }
+
+  private Authentication authentic(
+      HttpExchange exchange,
+      RequestAudit audit,
+      Function<Instant, Authentication> check,
+      Instant now) {
+    try {
+      Authentication authentication = check.apply(now);
+      ConnectionGuard.placeOf(exchange.request()).authenticated();
+      Identity identity = authentication.identity();
+      audit.by(identity.account().value(), identity.role().name());
+      return authentication;
+    } catch (RefusedException e) {
+      audit.deny();
+      throw authenticator.refusals().counted(e, exchange.address(), now);
+    }
+  }
+
+  /** Fails with {@code NONCE_USED} if another coordinator has accepted the same request before. */
+  public CompletionStage<Authentication> admit(
+      Authentication authentication, Effect effect, RequestAudit audit) {
+    return authenticator
+        .admit(authentication, effect)
+        .whenComplete(
+            (admitted, failure) -> {
+              if (rootOf(failure) instanceof RefusedException) {
+                audit.deny();
+              }
+            });
+  }
+
+  /** Writes a response. Safe for use by many threads. */
+  public void write(HttpExchange exchange, Response response) {
+    if (Vertx.currentContext() == exchange.context()) {
+      writer.write(exchange, response);
+    } else {
+      exchange.context().runOnContext(ignored -> writer.write(exchange, response));
+    }
+  }
+
+  /** Returns the failure itself, without the exceptions that only wrap it. */
+  public static @Nullable Throwable rootOf(@Nullable Throwable problem) {
+    Throwable cause = problem;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  /** Returns the refusal for a failure. Logs the failure if it is a defect. */
+  public static Refusal refusal(HttpExchange exchange, @Nullable Throwable failure) {
+    if (failure instanceof RefusedException refused) {
+      return refused.refusal();
+    }
+    if (failure instanceof EngineUnavailableException) {
+      return Refusal.of(Reason.UNAVAILABLE, "server", String.valueOf(failure.getMessage()));
+    }
+    if (failure instanceof RejectedExecutionException) {
+      return Refusal.of(Reason.UNAVAILABLE, "server", "is overloaded, try again later");
+    }
+    if (failure instanceof HttpClosedException) {
+      // The client is gone and gets no response.
+      return Refusal.of(Reason.INVALID, "request", "the connection was closed");
+    }
+    TraceScope.run(
+        exchange.trace(),
+        () ->
+            LOGGER
+                .atError()
+                .addKeyValue("requestId", exchange.requestId())
+                .setCause(failure)
+                .log("request failed with an unexpected error"));
+    return Refusal.of(
+        Reason.INTERNAL, "server", "internal error, see this request id in the coordinator's log");
+  }
+}

@@ -1,0 +1,67 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.model.AccountId;
+import io.sealift.protocol.message.StrictJson;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The response to a request. */
+public sealed interface Response {
+  /** A JSON object, with headers in addition to the usual ones. */
+  record Json(int status, Object body, Map<String, String> headers) implements Response {
+    public Json {
+      headers = Map.copyOf(headers);
+    }
+
+    public Json(int status, Object body) {
+      this(status, body, Map.of());
+    }
+  }
+
+  /** A body as it is sent, with headers in addition to the usual ones. */
+  record Raw(int status, String mediaType, Buffer body, Map<String, String> headers)
+      implements Response {}
+
+  /**
+   * A stream of server-sent events.
+   *
+   * @param account receives the events
+   * @param source returns the current event at each call, or empty to end the stream
+   */
+  record Events(AccountId account, Supplier<Optional<Event>> source) implements Response {}
+
+  /** The current state as an event with a JSON object. */
+  record Event(String name, Object data, Position position) {}
+
+  /** Whether more events follow. */
+  enum Position {
+    ONGOING,
+    LAST
+  }
+
+  static Response ok(Object body) {
+    return new Json(200, body);
+  }
+
+  static Response accepted(Object body) {
+    return new Json(202, body);
+  }
+
+  static Response empty() {
+    return new Json(200, Map.of());
+  }
+
+  static Response text(String mediaType, String body) {
+    return new Raw(200, mediaType, Buffer.buffer(body), Map.of());
+  }
+
+  default Response serialized() {
+    if (!(this instanceof Json json)) {
+      return this;
+    }
+    byte[] body = StrictJson.bytes(json.body());
+    return new Raw(json.status(), "application/json", Buffer.buffer(body), json.headers());
+  }
+}

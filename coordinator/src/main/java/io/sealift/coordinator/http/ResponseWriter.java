@@ -1,0 +1,86 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.FairPlaces;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** Writes responses, on the event loop of the exchange. */
+final class ResponseWriter {
+  private static final Map<Integer, String> RETRY_AFTER_SECONDS = Map.of(503, "2", 429, "60");
+
+  private final Executor workers;
+  private final FairPlaces<AccountId> eventStreams;
+
+  ResponseWriter(Executor workers, int maxEventStreams) {
+    this.workers = workers;
+    this.eventStreams = new FairPlaces<>(maxEventStreams);
+  }
+
+  /**
+   * Reserves one of the event streams, and returns whether there was one for the account. The
+   * stream must then be written, even if the client is gone. Safe for use by many threads.
+   */
+  boolean reserveStream(AccountId account) {
+    return eventStreams.take(account);
+  }
+
+  void write(HttpExchange exchange, Response response) {
+    ConnectionGuard.placeOf(exchange.request()).answering();
+    boolean isGone = exchange.request().response().closed();
+    if (response instanceof Response.Events events) {
+      if (isGone) {
+        eventStreams.free(events.account());
+      } else {
+        stream(exchange, events);
+      }
+    } else if (!isGone) {
+      end(exchange, (Response.Raw) response.serialized());
+    }
+  }
+
+  private void end(HttpExchange exchange, Response.Raw raw) {
+    HttpServerRequest request = exchange.request();
+    HttpServerResponse response = head(exchange).setStatusCode(raw.status());
+    String retryAfter = RETRY_AFTER_SECONDS.get(raw.status());
+    if (retryAfter != null) {
+      response.putHeader("retry-after", retryAfter);
+    }
+    response.putHeader("content-type", raw.mediaType());
+    raw.headers().forEach(response::putHeader);
+    response.end(raw.body());
+    if (request.isEnded()) {
+      ConnectionGuard.placeOf(request).answered();
+    } else {
+      // Reads the rest of the request for a moment, so that the client can read the response.
+      ConnectionGuard.placeOf(request).closeSoon();
+      request.resume();
+    }
+  }
+
+  private void stream(HttpExchange exchange, Response.Events events) {
+    Runnable whenOver =
+        () -> {
+          eventStreams.free(events.account());
+          ConnectionGuard.placeOf(exchange.request()).answered();
+        };
+    new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
+  }
+
+  private static HttpServerResponse head(HttpExchange exchange) {
+    if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
+      exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.OWN);
+    }
+    return exchange
+        .request()
+        .response()
+        .putHeader("sealift-request-id", exchange.requestId())
+        .putHeader("sealift-trace-id", exchange.trace().traceId())
+        .putHeader("cache-control", "no-store")
+        .putHeader("x-content-type-options", "nosniff");
+  }
+}

@@ -1,0 +1,253 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.coordinator.account.Authentication;
+import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.account.SessionAuthenticator;
+import io.sealift.coordinator.account.TokenAuthenticator;
+import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.model.IdSource;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.SessionToken;
+import io.sealift.security.signature.SignInLink;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Authenticates the callers of the REST API by signature, token or session, and refuses those
+ * without permission. Safe for use by many threads.
+ */
+record RestAuthenticator(
+    RequestPipeline pipeline,
+    Authenticator authenticator,
+    SessionCookie cookie,
+    InstantSource clock,
+    IdSource ids) {
+  private static final Set<Reason> WRONG_KEY =
+      Set.of(Reason.UNKNOWN_ACCESS_KEY, Reason.WRONG_SIGNATURE, Reason.DISABLED_ACCESS_KEY);
+  private static final AccessKey NO_KEY = new AccessKey("", "none");
+
+  /** Who may call an endpoint. */
+  enum Access {
+    SIGNED,
+    SIGNED_BY_ANYBODY,
+    /** Callers who send an access key or a link in the body. */
+    SIGN_IN,
+    OPEN
+  }
+
+  /**
+   * The sender of a request.
+   *
+   * @param authorization the accepted header; empty for a session
+   */
+  record Caller(
+      Optional<Authentication> authentication,
+      Optional<SessionToken> session,
+      String authorization) {
+    static final Caller UNKNOWN = new Caller(Optional.empty(), Optional.empty(), "");
+
+    Identity identity() {
+      return authentication.map(Authentication::identity).orElse(Identity.NOBODY);
+    }
+  }
+
+  /**
+   * The body of a sign-in request: an access key, or the token of a link.
+   *
+   * @param linkToken from {@code POST /v1/sign-in-links}
+   */
+  private record NewSession(
+      Optional<String> accessKeyId, Optional<String> accessKeySecret, Optional<String> linkToken) {
+    @Override
+    public String toString() {
+      return "NewSession[" + accessKeyId + "]";
+    }
+  }
+
+  Caller authenticate(HttpExchange exchange, RequestHead head, Access access, RequestAudit audit) {
+    if (access == Access.OPEN) {
+      return Caller.UNKNOWN;
+    }
+    if (access == Access.SIGN_IN) {
+      SamePage.require(head.signed());
+      return Caller.UNKNOWN;
+    }
+    boolean bySession = authorization(head).isEmpty() && cookie.isIn(cookies(head));
+    Caller caller = bySession ? ofSession(exchange, head, audit) : ofHeader(exchange, head, audit);
+    if (access == Access.SIGNED && !head.isLook() && !caller.identity().mayChange()) {
+      throw new RefusedException(Reason.READ_ONLY_ACCOUNT, "account");
+    }
+    return caller;
+  }
+
+  private Caller ofHeader(HttpExchange exchange, RequestHead head, RequestAudit audit) {
+    String authorization = authorization(head);
+    audit.claims(Authenticator.claimedKey(authorization));
+    Authentication authentication =
+        pipeline.authenticate(
+            exchange,
+            audit,
+            now ->
+                TokenAuthenticator.isToken(authorization)
+                    ? authenticator.tokens().authenticate(authorization, now)
+                    : ofSignature(head, now));
+    return new Caller(Optional.of(authentication), Optional.empty(), authorization);
+  }
+
+  /**
+   * Authenticates by signature. A refusal also names the host, because the signature covers it, and
+   * a proxy that rewrites it makes a correct key look wrong.
+   */
+  private Authentication ofSignature(RequestHead head, Instant now) {
+    try {
+      return authenticator.authenticate(head.signed(), Set.of(), now);
+    } catch (RefusedException e) {
+      if (!WRONG_KEY.contains(e.refusal().reason())) {
+        throw e;
+      }
+      throw new RefusedException(
+          Reason.WRONG_KEY_OR_HOST,
+          e.refusal().field(),
+          head.signed().headers().getOrDefault("host", ""));
+    }
+  }
+
+  private Caller ofSession(HttpExchange exchange, RequestHead head, RequestAudit audit) {
+    SessionToken token =
+        cookie
+            .read(cookies(head))
+            .orElseGet(() -> SessionAuthenticator.claim(NO_KEY, "", Instant.EPOCH));
+    audit.claims(token.accessKeyId());
+    String pageSecret = head.signed().headers().getOrDefault(SamePage.HEADER, "");
+    Authentication authentication =
+        pipeline.authenticate(
+            exchange, audit, now -> authenticator.sessions().authenticate(token, pageSecret, now));
+    if (!head.isLook()) {
+      SamePage.require(head.signed());
+    }
+    return new Caller(Optional.of(authentication), Optional.of(token), "");
+  }
+
+  void requireInScope(Caller caller, Map<String, String> path, RequestAudit audit) {
+    try {
+      authenticator.authorize(caller.identity(), path);
+    } catch (RefusedException e) {
+      audit.deny();
+      throw e;
+    }
+  }
+
+  CompletionStage<Caller> signIn(HttpExchange exchange, byte[] body, RequestAudit audit) {
+    NewSession given = JsonBody.read(body, NewSession.class);
+    if (given.linkToken().isEmpty()) {
+      return CompletableFuture.completedFuture(ofAccessKey(exchange, given, audit));
+    }
+    if (given.accessKeyId().isPresent() || given.accessKeySecret().isPresent()) {
+      throw RefusedException.invalid("linkToken", "not together with an access key");
+    }
+    String link = given.linkToken().get();
+    audit.claims(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
+    SessionAuthenticator sessions = authenticator.sessions();
+    Authentication authentication =
+        pipeline.authenticate(exchange, audit, now -> sessions.redeem(link, now));
+    Caller caller =
+        signedIn(
+            authentication, sessions.start(authentication.identity(), ids.next(), clock.instant()));
+    return pipeline
+        .admit(authentication, Authenticator.Effect.SOME, audit)
+        .thenApply(first -> caller);
+  }
+
+  private Caller ofAccessKey(HttpExchange exchange, NewSession given, RequestAudit audit) {
+    String id =
+        given
+            .accessKeyId()
+            .orElseThrow(() -> RefusedException.invalid("accessKeyId", "is missing"));
+    audit.claims(id);
+    String secret = given.accessKeySecret().orElse("");
+    if (secret.isEmpty()) {
+      throw RefusedException.invalid("accessKeySecret", "must not be empty");
+    }
+    SessionToken token =
+        SessionAuthenticator.claim(new AccessKey(id, secret), ids.next(), clock.instant());
+    return signedIn(
+        pipeline.authenticate(exchange, audit, now -> authenticator.sessions().signIn(token)),
+        token);
+  }
+
+  private static Caller signedIn(Authentication authentication, SessionToken token) {
+    if (!SessionToken.canName(token.accessKeyId())) {
+      throw RefusedException.invalid("accessKeyId", "has characters that a cookie cannot contain");
+    }
+    return new Caller(Optional.of(authentication), Optional.of(token), "");
+  }
+
+  /** Refuses a body that differs from the signed one. Tokens and sessions do not sign bodies. */
+  void requireSignedBody(RequestHead head, Caller caller, byte[] body) {
+    boolean isSigned = caller.authentication().flatMap(Authentication::signed).isPresent();
+    if (isSigned && !authenticator.bodyMatches(head.signed(), body)) {
+      throw new RefusedException(
+          Reason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
+    }
+  }
+
+  /**
+   * Refuses a caller if its access key, token or session ended while the body arrived. Otherwise, a
+   * thief could hold requests back and finish them after the stolen key was disabled.
+   */
+  void requireStillAccepted(Caller caller) {
+    if (!isStillAccepted(caller)) {
+      throw new RefusedException(
+          Reason.UNAUTHENTICATED, "authorization", "ended before the whole request arrived");
+    }
+  }
+
+  /** Returns a new cookie if the session's token is due for renewal. */
+  Optional<String> renewedCookie(Caller caller) {
+    Instant now = clock.instant();
+    return caller
+        .session()
+        .flatMap(token -> authenticator.sessions().renewed(token, now))
+        .map(token -> cookie.set(token, now));
+  }
+
+  /**
+   * Returns whether an accepted caller would still be accepted now. The access key must be enabled,
+   * and the token or session must not have ended.
+   */
+  boolean isStillAccepted(Caller caller) {
+    Instant now = clock.instant();
+    if (caller.identity().hasExpired(now)) {
+      return false;
+    }
+    if (caller.session().isEmpty() && !TokenAuthenticator.isToken(caller.authorization())) {
+      return caller.authentication().isEmpty()
+          || authenticator.isEnabled(caller.identity().accessKeyId());
+    }
+    try {
+      Authentication unused =
+          caller.session().isPresent()
+              ? authenticator.sessions().authenticate(caller.session().get(), now)
+              : authenticator.tokens().authenticate(caller.authorization(), now);
+      return true;
+    } catch (RefusedException e) {
+      return false;
+    }
+  }
+
+  private static String authorization(RequestHead head) {
+    return head.signed().headers().getOrDefault("authorization", "");
+  }
+
+  private static String cookies(RequestHead head) {
+    return head.signed().headers().getOrDefault("cookie", "");
+  }
+}

@@ -1,0 +1,10 @@
+package io.sealift.coordinator.http;
+
+import java.util.concurrent.CompletionStage;
+
+/** Handles the requests for one method and path. */
+@FunctionalInterface
+public interface RouteHandler {
+  /** Handles an authenticated request. Throws {@link RefusedException} to refuse it. */
+  CompletionStage<Response> handle(Call call);
+}

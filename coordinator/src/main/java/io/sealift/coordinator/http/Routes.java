@@ -1,0 +1,208 @@
+package io.sealift.coordinator.http;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sealift.coordinator.account.Authenticator;
+import io.sealift.coordinator.http.EndpointHandler.EndpointSpec;
+import io.sealift.coordinator.http.RestAuthenticator.Access;
+import io.sealift.model.IdSource;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.Refusal;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Assigns endpoints to paths and methods. Resources add their endpoints, then {@link #handler}
+ * serves them.
+ */
+public final class Routes {
+  /** The default limit for a JSON body. */
+  public static final int MAX_BODY_BYTES = 64 << 10;
+
+  private static final int MAX_SIGN_IN_BYTES = 1 << 10;
+
+  // No path parameter needs an escape, an empty segment or a dot. Paths that contain one are
+  // refused, not normalized. So the signed path is always the path that is served.
+  private static final Pattern PATH = Pattern.compile("(/[A-Za-z0-9_-]{1,128})+");
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(Routes.class);
+
+  private final Router router;
+  private final EndpointHandler endpoints;
+  private final Map<String, List<String>> methods = new LinkedHashMap<>();
+
+  /**
+   * Creates routes without endpoints.
+   *
+   * @param cookie contains a browser's session
+   * @param ids creates the ids of requests and sessions
+   */
+  public Routes(
+      Vertx vertx,
+      RequestPipeline pipeline,
+      Authenticator authenticator,
+      SessionCookie cookie,
+      IdSource ids) {
+    this.router = Router.router(vertx);
+    this.endpoints =
+        new EndpointHandler(
+            pipeline,
+            new RestAuthenticator(
+                pipeline, authenticator, cookie, pipeline.services().clock(), ids),
+            ids);
+  }
+
+  /** Adds a signed GET. Its query parameters are the components of these records. */
+  public Routes get(ApiRoute<?, ?> route, Function<Call, Response> endpoint, Class<?>... query) {
+    return getLater(route, atOnce(endpoint), query);
+  }
+
+  /** Adds a signed GET that may wait for its answer without a thread. */
+  public Routes getLater(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
+  }
+
+  /** Adds a signed DELETE. Its query parameters are the components of these records. */
+  public Routes delete(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
+    return add(route, Access.SIGNED, 0, parameters(query), endpoint);
+  }
+
+  private static Set<String> parameters(Class<?>... records) {
+    Set<String> names = new HashSet<>();
+    for (Class<?> type : records) {
+      for (RecordComponent component : type.getRecordComponents()) {
+        if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
+          names.addAll(parameters(component.getType()));
+        } else {
+          names.add(component.getName());
+        }
+      }
+    }
+    return names;
+  }
+
+  public Routes post(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return post(route, MAX_BODY_BYTES, endpoint);
+  }
+
+  public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler endpoint) {
+    return add(route, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
+  }
+
+  /** Refuses every request below a path. The path is no part of the API or of its document. */
+  public Routes refuse(String path, Refusal refusal) {
+    router.route(path).handler(routing -> endpoints.refuse(routing.request(), refusal));
+    return this;
+  }
+
+  /** Adds a signed POST that viewers may send too: it changes at most their own access. */
+  public Routes forViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
+  }
+
+  /** Adds a signed DELETE for something that a viewer owns. */
+  public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
+  }
+
+  /** Adds a POST that authenticates the caller by an access key in its body. */
+  public Routes signIn(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  }
+
+  /** Adds a POST. Its endpoint authenticates the caller by the body. */
+  public Routes openPost(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
+  }
+
+  public Routes open(ApiRoute<?, ?> route, Function<Call, Response> endpoint) {
+    return openLater(route, atOnce(endpoint));
+  }
+
+  /** Like {@link #open}, for an endpoint that may answer later. */
+  public Routes openLater(ApiRoute<?, ?> route, RouteHandler endpoint) {
+    return add(route, Access.OPEN, 0, Set.of(), endpoint);
+  }
+
+  private static RouteHandler atOnce(Function<Call, Response> endpoint) {
+    return call -> CompletableFuture.completedFuture(endpoint.apply(call));
+  }
+
+  private Routes add(
+      ApiRoute<?, ?> route,
+      Access access,
+      int maxBodyBytes,
+      Set<String> query,
+      RouteHandler endpoint) {
+    EndpointSpec spec = new EndpointSpec(access, maxBodyBytes, query, route.toString());
+    router
+        .route(HttpMethod.valueOf(route.method()), route.path())
+        .handler(
+            routing ->
+                endpoints.handle(
+                    routing.request(), Map.copyOf(routing.pathParams()), spec, endpoint));
+    methods.computeIfAbsent(route.path(), key -> new ArrayList<>()).add(route.method());
+    return this;
+  }
+
+  /** Returns the methods of each path. A path parameter starts with a colon. */
+  public Map<String, List<String>> methods() {
+    Map<String, List<String>> copy = new LinkedHashMap<>();
+    methods.forEach((path, allowed) -> copy.put(path, List.copyOf(allowed)));
+    return copy;
+  }
+
+  public Handler<HttpServerRequest> handler() {
+    router.route().order(-1).handler(this::onlyPlainPaths);
+    methods.forEach(
+        (path, allowed) -> router.route(path).handler(routing -> wrongMethod(routing, allowed)));
+    router.route().handler(routing -> routing.fail(404));
+    router.route().failureHandler(this::failed);
+    return router;
+  }
+
+  private void onlyPlainPaths(RoutingContext routing) {
+    String path = routing.request().path();
+    if (path != null && (PATH.matcher(path).matches() || methods.containsKey(path))) {
+      routing.next();
+    } else {
+      routing.fail(404);
+    }
+  }
+
+  private void wrongMethod(RoutingContext routing, List<String> allowed) {
+    String names = String.join(", ", allowed);
+    routing.response().putHeader("allow", names);
+    endpoints.refuse(routing.request(), Refusal.of(Reason.METHOD_NOT_ALLOWED, "method", names));
+  }
+
+  private void failed(RoutingContext routing) {
+    if (routing.statusCode() == 400) {
+      endpoints.refuse(
+          routing.request(),
+          Refusal.of(Reason.INVALID, "request", "its host or its path is malformed"));
+    } else if (routing.failure() != null) {
+      LOGGER.atError().setCause(routing.failure()).log("request failed with an unexpected error");
+      endpoints.refuse(routing.request(), Refusal.of(Reason.INTERNAL, "server", "internal error"));
+    } else {
+      endpoints.refuse(
+          routing.request(), Refusal.of(Reason.NOT_FOUND, "path", "there is no such path"));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.sealift.coordinator.state.cluster;
+
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetHistory;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.digest.ImageDigest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A job with its targets, or an operation, that ended long ago. It is a record of the archive, and
+ * no longer in the journal.
+ *
+ * @param entities as the journal had them; the job or the operation is the first
+ * @param images the images of the job, as they were when it was archived
+ * @param digest the digest of the job's image. Its snapshots are not archived, because they hold
+ *     keys
+ */
+public record ArchivedWork(
+    List<Entity> entities, List<Image> images, Optional<ImageDigest> digest) {
+  public ArchivedWork {
+    entities = List.copyOf(entities);
+    images = List.copyOf(images);
+  }
+
+  public static ArchivedWork of(ClusterState state, CopyJob job) {
+    List<Entity> entities = new ArrayList<>(List.of(job));
+    List<Image> images = new ArrayList<>();
+    job.sourceImage().flatMap(state::image).ifPresent(images::add);
+    for (TargetCopy target : state.targets(job)) {
+      entities.add(target);
+      entities.add(TargetHistory.of(state, target.id()));
+      target.image(state).ifPresent(images::add);
+    }
+    return new ArchivedWork(entities, images, job.digest(state));
+  }
+
+  public static ArchivedWork of(Operation operation) {
+    return new ArchivedWork(List.of(operation), List.of(), Optional.empty());
+  }
+
+  public String key() {
+    if (entities.get(0) instanceof CopyJob job) {
+      return key(CopyJob.KIND, job.account(), job.jobId());
+    }
+    Operation operation = (Operation) entities.get(0);
+    return key(Operation.KIND, operation.account(), operation.operationId());
+  }
+
+  /**
+   * Returns the key of a record in the archive topic.
+   *
+   * @param kind the kind of its first entity
+   */
+  public static String key(String kind, AccountId account, CopyJobId id) {
+    return kind + account + "/" + id;
+  }
+
+  /** Returns a state that contains only this work, so that the ordinary views can show it. */
+  public ClusterState shown() {
+    ClusterState state = new ClusterState();
+    images.forEach(image -> state.apply(image.key(), image));
+    entities.forEach(entity -> state.apply(entity.key(), entity));
+    return state;
+  }
+}

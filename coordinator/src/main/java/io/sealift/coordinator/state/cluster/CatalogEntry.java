@@ -1,0 +1,209 @@
+package io.sealift.coordinator.state.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.DiskSketch;
+import io.sealift.protocol.api.ImportedFrom;
+import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.publisher.PublisherSignature;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TextVerifier;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The part of the catalogue that a snapshot's manifest holds, as it was at the commit. With it, the
+ * snapshot and its image come back without a journal. docs/reference/formats.md lists the fields.
+ * Its region can change it, so a coordinator signs it.
+ *
+ * @param profile only for a snapshot that was copied or taken without an image
+ * @param image empty for such a snapshot
+ */
+public record CatalogEntry(
+    AccountId owner,
+    SnapshotPlan plan,
+    SnapshotId origin,
+    Optional<DiskSketch> sketch,
+    KeyReference key,
+    String name,
+    CopyJobId jobId,
+    Instant createdAt,
+    Optional<SnapshotProfile> profile,
+    Optional<OfImage> image) {
+  /**
+   * The most publisher signatures in an entry. More could make it too long. The signature of the
+   * import is the first.
+   */
+  private static final int MOST_SIGNATURES = 4;
+
+  // Unknown fields are ignored, because a newer release may have written the manifest.
+  private static final JsonMessageCodec<CatalogEntry> CODEC =
+      JsonMessageCodec.lenient(CatalogEntry.class);
+
+  // The signature is the last field. It covers the text without that field, so that it also covers
+  // the fields that this release does not know.
+  private static final Pattern SIGNATURE = Pattern.compile(",\"signature\":\"([^\"]*)\"}\\z");
+
+  /**
+   * The image that the snapshot was made for.
+   *
+   * @param disks all its disks in order, including this snapshot
+   * @param signatures the version's first publisher signatures, in base64; absent if it has none
+   * @param unsigned true if its rule required a signature that it lacked, and otherwise absent
+   * @param versionCreatedAt absent unless the version is older than this image
+   */
+  public record OfImage(
+      ImageId imageId,
+      Image.Attributes attributes,
+      ImageProfile.Traits traits,
+      Optional<Image.Source> source,
+      CopyJobId jobId,
+      Instant createdAt,
+      List<Disk> disks,
+      VersionId version,
+      Optional<String> label,
+      Optional<ImportedFrom> importedFrom,
+      Optional<Version.Importer> importer,
+      Optional<List<String>> signatures,
+      Optional<Boolean> unsigned,
+      Optional<Instant> versionCreatedAt) {
+    public OfImage {
+      disks = List.copyOf(disks);
+    }
+
+    public List<SnapshotId> snapshots() {
+      return disks.stream().map(Disk::snapshotId).toList();
+    }
+  }
+
+  /** One disk of the image. A lost disk needs these fields for its repair. */
+  public record Disk(
+      SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
+
+  /**
+   * Returns the entry of a snapshot that is being committed. A repair takes the place of the broken
+   * snapshot.
+   */
+  public static CatalogEntry of(ClusterState state, Snapshot snapshot) {
+    SnapshotId id = snapshot.snapshotId();
+    Snapshot place = state.references().replacedBy(snapshot).orElse(snapshot);
+    Optional<OfImage> image =
+        state
+            .imagesOf(place.snapshotId())
+            .min(Comparator.comparing(Image::createdAt))
+            .map(
+                first ->
+                    ofImage(state, first, disk -> disk.equals(place.snapshotId()) ? id : disk));
+    return new CatalogEntry(
+        snapshot.account(),
+        snapshot.plan(),
+        snapshot.origin(),
+        snapshot.sketch(),
+        snapshot.keyReference(),
+        place.name(),
+        place.jobId(),
+        snapshot.createdAt(),
+        state
+            .find(SnapshotProfile.class, SnapshotProfile.KIND + place.snapshotId())
+            .map(profile -> profile.withSnapshotId(id)),
+        image);
+  }
+
+  private static OfImage ofImage(
+      ClusterState state, Image image, UnaryOperator<SnapshotId> replaced) {
+    List<Disk> disks =
+        image.snapshots().stream()
+            .map(id -> state.snapshot(replaced.apply(id)).orElseThrow())
+            .map(disk -> new Disk(disk.snapshotId(), disk.origin(), disk.digest(), disk.geometry()))
+            .toList();
+    Version version = Version.of(state, image.version());
+    Instant versionCreatedAt =
+        new NamedVersions(state, version.id().nameId()).createdAt(version.id());
+    return new OfImage(
+        image.imageId(),
+        image.attributes(),
+        ImageProfile.of(state, image.imageId()).traits(),
+        image.source(),
+        image.jobId(),
+        image.createdAt(),
+        disks,
+        image.version(),
+        version.label(),
+        version.importedFrom(),
+        version.importer(),
+        version.signatures().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                version.signatures().stream()
+                    .limit(MOST_SIGNATURES)
+                    .map(PublisherSignature::value)
+                    .toList()),
+        version.has(Version.Status.UNSIGNED) ? Optional.of(true) : Optional.empty(),
+        image.createdAt().isAfter(versionCreatedAt)
+            ? Optional.of(versionCreatedAt)
+            : Optional.empty());
+  }
+
+  /** Returns the text for the manifest. Its signature is valid only in this region. */
+  public CatalogText signed(TextSigner signer, RegionId region) {
+    String text = new String(CODEC.encode(this), StandardCharsets.UTF_8);
+    return new CatalogText(
+        "%s,\"signature\":\"%s\"}"
+            .formatted(text.substring(0, text.length() - 1), signer.sign(purpose(region), text)));
+  }
+
+  /** Whether a coordinator has signed exactly this text for the region. */
+  public static boolean isSigned(CatalogText text, TextVerifier verifier, RegionId region) {
+    Matcher field = SIGNATURE.matcher(text.value());
+    return field.find()
+        && verifier.verifies(
+            purpose(region), text.value().substring(0, field.start()) + "}", field.group(1));
+  }
+
+  private static String purpose(RegionId region) {
+    return "sealift/1/catalog/" + region;
+  }
+
+  /**
+   * Reads an entry that an agent has reported.
+   *
+   * @throws MessageFormatException if it is malformed, or could control a terminal
+   */
+  public static CatalogEntry parse(CatalogText text) throws MessageFormatException {
+    CatalogEntry entry = CODEC.decode(text.value().getBytes(StandardCharsets.UTF_8));
+    if (!isPrintable(StrictJson.mapper().valueToTree(entry))) {
+      throw new MessageFormatException("texts " + ForeignText.REFUSAL);
+    }
+    return entry;
+  }
+
+  private static boolean isPrintable(JsonNode node) {
+    return ForeignText.isPrintable(node.asText())
+        && node.propertyStream().allMatch(field -> ForeignText.isPrintable(field.getKey()))
+        && node.valueStream().allMatch(CatalogEntry::isPrintable);
+  }
+}

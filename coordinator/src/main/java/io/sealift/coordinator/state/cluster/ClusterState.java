@@ -1,0 +1,139 @@
+package io.sealift.coordinator.state.cluster;
+
+import io.sealift.coordinator.state.Entities;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.index.AccessKeyIndex;
+import io.sealift.coordinator.state.index.ChangedRegions;
+import io.sealift.coordinator.state.index.ContentIndex;
+import io.sealift.coordinator.state.index.ExpiryIndex;
+import io.sealift.coordinator.state.index.GarbageIndex;
+import io.sealift.coordinator.state.index.HealthIndex;
+import io.sealift.coordinator.state.index.ImageIndex;
+import io.sealift.coordinator.state.index.Indexes;
+import io.sealift.coordinator.state.index.JobIndex;
+import io.sealift.coordinator.state.index.NameIndex;
+import io.sealift.coordinator.state.index.ProtectionIndex;
+import io.sealift.coordinator.state.index.QueueIndex;
+import io.sealift.coordinator.state.index.ReferenceIndex;
+import io.sealift.coordinator.state.index.SegmentIndex;
+import io.sealift.coordinator.state.index.SegmentQueue;
+import io.sealift.coordinator.state.index.ShareIndex;
+import io.sealift.coordinator.state.index.SnapshotIndex;
+import io.sealift.coordinator.state.index.StackIndex;
+import io.sealift.coordinator.state.index.StateCounts;
+import io.sealift.coordinator.state.index.TaskIndex;
+import io.sealift.coordinator.state.index.UsageIndex;
+import io.sealift.coordinator.state.index.VerificationQueue;
+import io.sealift.coordinator.state.index.WorkIndex;
+import io.sealift.model.SnapshotId;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All entities of the journal, and the indexes derived from them. {@link #apply} is the only way to
+ * change the state, both live and on replay. It never fails and never reads the clock. Not
+ * thread-safe.
+ */
+public final class ClusterState extends Entities {
+  private final Indexes indexes = Indexes.of(this);
+
+  /** Replaces the entity with this key; null removes it. */
+  public void apply(String key, @Nullable Entity entity) {
+    @Nullable Entity before = put(key, entity);
+    indexes.changed(key, before, entity);
+  }
+
+  /** Returns the images that have this snapshot as a disk. */
+  public Stream<Image> imagesOf(SnapshotId disk) {
+    return images().madeOf(disk).stream().flatMap(id -> image(id).stream());
+  }
+
+  public SegmentIndex segments() {
+    return indexes.segments();
+  }
+
+  public AccessKeyIndex accessKeys() {
+    return indexes.accessKeys();
+  }
+
+  public UsageIndex usage() {
+    return indexes.usage();
+  }
+
+  public WorkIndex work() {
+    return indexes.work();
+  }
+
+  public QueueIndex queue() {
+    return indexes.queue();
+  }
+
+  public TaskIndex tasks() {
+    return indexes.tasks();
+  }
+
+  public SegmentQueue segmentQueue() {
+    return indexes.segmentQueue();
+  }
+
+  public VerificationQueue verifications() {
+    return indexes.verifications();
+  }
+
+  public GarbageIndex garbage() {
+    return indexes.garbage();
+  }
+
+  public ExpiryIndex expiry() {
+    return indexes.expiry();
+  }
+
+  public StackIndex stacks() {
+    return indexes.stacks();
+  }
+
+  public ChangedRegions changedRegions() {
+    return indexes.changedRegions();
+  }
+
+  public ReferenceIndex references() {
+    return indexes.references();
+  }
+
+  public SnapshotIndex snapshots() {
+    return indexes.snapshots();
+  }
+
+  public ImageIndex images() {
+    return indexes.images();
+  }
+
+  public ShareIndex shares() {
+    return indexes.shares();
+  }
+
+  public HealthIndex health() {
+    return indexes.health();
+  }
+
+  public ContentIndex contents() {
+    return indexes.contents();
+  }
+
+  public ProtectionIndex protection() {
+    return indexes.protection();
+  }
+
+  public NameIndex names() {
+    return indexes.names();
+  }
+
+  public JobIndex jobs() {
+    return indexes.jobs();
+  }
+
+  public StateCounts counts() {
+    return indexes.counts();
+  }
+}
