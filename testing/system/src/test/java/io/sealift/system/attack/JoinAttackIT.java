@@ -22,8 +22,9 @@ import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.ShownCertificate;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.DiskImages;
-import io.sealift.system.process.JoinedSites;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
@@ -59,7 +60,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class JoinAttackIT {
-  private static final String AGENT = "region-agent";
   private static final Duration LIFETIME = Duration.ofMinutes(2);
 
   private final Path work;
@@ -80,10 +80,10 @@ class JoinAttackIT {
 
   @BeforeAll
   void start() throws Exception {
-    sites.start(JoinedSites.SERVER, "kafka", "coordinator", AGENT);
+    sites.start(Role.headOffice());
     used = sites.add("south");
-    sites.terminal().here(sites.on("south", used));
-    sites.start("south", AGENT);
+    sites.run(sites.on("south", used));
+    sites.start(Role.agent("south"));
     watch.repeat(
         Duration.ZERO,
         Duration.ofSeconds(2),
@@ -128,7 +128,7 @@ class JoinAttackIT {
     PublicKey key = southCertificate().read().getPublicKey();
 
     assertRefused(used, "was used by another machine");
-    sites.terminal().here(sites.on("south", used));
+    sites.run(sites.on("south", used));
 
     assertThat(southCertificate().read().getPublicKey()).isEqualTo(key);
     assertThat(sites.directory("north").resolve("audit/coordinator.jsonl"))
@@ -179,7 +179,7 @@ class JoinAttackIT {
     assertRefused(good.replace(own.authority(), foreign.authority()), "another authority");
     assertRefused(good.replace(own.text(), foreign.text()), "another authority");
     assertRefused(good.substring(0, good.length() - 1), "is not a join token");
-    sites.terminal().here(sites.on("west", good));
+    sites.run(sites.on("west", good));
   }
 
   @Test
@@ -238,7 +238,7 @@ class JoinAttackIT {
     Files.copy(
         sites.directory("south").resolve("key-ring/password"),
         Files.createDirectories(sites.directory("second").resolve("key-ring")).resolve("password"));
-    sites.terminal().here(sites.on("second", withRing));
+    sites.run(sites.on("second", withRing));
   }
 
   @Test
@@ -263,8 +263,8 @@ class JoinAttackIT {
             });
     watch.close();
     // Every client needs new connections now, and its first certificate has expired.
-    sites.stop(JoinedSites.SERVER, "kafka");
-    sites.start(JoinedSites.SERVER, "kafka");
+    sites.stop(Role.KAFKA);
+    sites.start(Role.KAFKA);
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .until(
@@ -283,7 +283,7 @@ class JoinAttackIT {
   void aSiteWithAnExpiredCertificateJoinsAgainAndKeepsItsImages() throws Exception {
     String job = client.submit(ClusterClient.newCopy(image, "north", "south"));
     client.awaitSucceeded(job);
-    sites.stop("south", AGENT);
+    sites.stop(Role.agent("south"));
     Instant yesterday = Instant.now().minus(Duration.ofDays(1));
     southCertificate()
         .write(
@@ -294,15 +294,15 @@ class JoinAttackIT {
                     List.of(),
                     yesterday,
                     LIFETIME));
-    SealiftProcess refused = sites.launch("south", AGENT);
+    SealiftProcess refused = sites.launch(Role.agent("south"));
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .untilAsserted(() -> assertThat(refused.out()).contains("expired on", "sealift join"));
     assertThat(refused.out()).doesNotContain("region agent ready");
-    sites.stop("south", AGENT);
+    sites.stop(Role.agent("south"));
 
-    sites.terminal().here(sites.on("south", sites.add("south")));
-    sites.start("south", AGENT);
+    sites.join("south");
+    sites.start(Role.agent("south"));
 
     DiskImages.assertSame(
         client.exportImage(client.imageOf(job, "south"), "south", work.resolve("back.raw")), disk);
@@ -311,12 +311,10 @@ class JoinAttackIT {
   @Test
   @Order(4)
   void aRemovedRegionGetsNoTaskKeyOrBlockAlsoWhenItsNameReturns() throws Exception {
-    sites.terminal().here("key", "create", "own", "--region", "south");
+    sites.run("key", "create", "own", "--region", "south");
     String secret =
         client.importImage("north", "secret", DiskImages.write(work.resolve("secret.raw"), 2, 47));
-    sites
-        .terminal()
-        .here("image", "copy", secret, "--to", "south=own", "--name", "secret-copy", "--wait");
+    sites.run("image", "copy", secret, "--to", "south=own", "--name", "secret-copy", "--wait");
     KafkaSettings stolen =
         new KafkaSettings(
             "127.0.0.1:" + sites.kafkaPort(),
@@ -330,7 +328,7 @@ class JoinAttackIT {
       thief.readTask();
       assertThat(sites.terminal().runHere("region", "remove", "south").err()).contains("only copy");
 
-      int logged = sites.log(JoinedSites.SERVER, "coordinator").length();
+      int logged = sites.process(Role.COORDINATOR).out().length();
       ClusterProvisioner kafka =
           new ClusterProvisioner(
               new KafkaSettings(
@@ -338,14 +336,14 @@ class JoinAttackIT {
                   RoleCertificate.clientProperties(sites.directory("north").resolve("tls/admin"))));
       // A user that a restore has made the journal forget.
       kafka.provision(List.of(), Map.of(new RegionId("south"), "agent-south.7"), (short) 1);
-      sites.terminal().here("region", "remove", "south", "--force");
+      sites.run("region", "remove", "south", "--force");
       assertThat(kafka.agents()).contains("agent-north").noneMatch(user -> user.contains("south"));
       assertLockedOut(thief);
-      sites.terminal().here(sites.on("new-south", sites.add("south")));
-      sites.start("new-south", AGENT);
+      sites.run(sites.on("new-south", sites.add("south")));
+      sites.start(Role.agent("new-south"));
 
       client.awaitSucceeded(client.submit(ClusterClient.copy(image, "north", "south")));
-      assertThat(sites.log(JoinedSites.SERVER, "coordinator").substring(logged))
+      assertThat(sites.process(Role.COORDINATOR).out().substring(logged))
           .doesNotContain("engine lost");
 
       assertThat(sites.terminal().runHere("account", "list").out())

@@ -11,7 +11,8 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.process.JoinedSites;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.SealiftProcess;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -71,8 +72,7 @@ class KafkaPortAttackIT {
     sites = new JoinedSites(work, "127.0.0.1", "3600s");
     broker =
         sites.launch(
-            JoinedSites.SERVER,
-            "kafka",
+            Role.KAFKA,
             "env",
             "JAVA_TOOL_OPTIONS=-XX:+ExitOnOutOfMemoryError -XX:MaxDirectMemorySize=128m");
   }
@@ -80,7 +80,7 @@ class KafkaPortAttackIT {
   @BeforeAll
   void start() {
     broker.awaitLine(SealiftProcess.READY);
-    sites.start(JoinedSites.SERVER, "coordinator");
+    sites.start(Role.COORDINATOR);
     join("shop");
   }
 
@@ -103,12 +103,12 @@ class KafkaPortAttackIT {
 
   private void assertAChangeWorks() {
     assertThat(broker.isAlive()).as("the broker runs: %s", broker.err()).isTrue();
-    sites.terminal().here("account", "create", "user-" + ++changes);
+    sites.run("account", "create", "user-" + ++changes);
   }
 
   /** Each attack has its own site, because a site that has sent too much must wait. */
   private KafkaWire.Dialer join(String site) {
-    sites.terminal().here(sites.on(site, sites.add(site)));
+    sites.join(site);
     address = "127.0.8." + ++changes;
     return KafkaWire.Dialer.of(as(site));
   }
@@ -281,7 +281,7 @@ class KafkaPortAttackIT {
     KafkaWire.Dialer site = join("gone");
     KafkaWire open = hold(site.from(address)).greet();
 
-    sites.terminal().here("region", "remove", "gone", "--force");
+    sites.run("region", "remove", "gone", "--force");
 
     assertThat(isCutByTheBroker(open.socket())).isTrue();
     assertThatThrownBy(() -> write(as("gone"), 1))

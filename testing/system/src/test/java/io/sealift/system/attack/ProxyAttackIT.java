@@ -1,17 +1,17 @@
 package io.sealift.system.attack;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
 import static io.sealift.system.cluster.SparseDisk.BLOCK;
 import static io.sealift.system.cluster.SparseDisk.PAGE;
 import static io.sealift.system.cluster.SparseDisk.SEGMENT;
+import static io.sealift.system.harness.JvmCluster.NORTH;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.Relay;
-import io.sealift.system.cluster.RelayedCluster;
 import io.sealift.system.cluster.SparseDisk;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.ByteArrayOutputStream;
@@ -51,7 +51,7 @@ class ProxyAttackIT {
   private static final int FAILURES_UNTIL_SHOWN = 3;
 
   private final Path work;
-  private final RelayedCluster relayed;
+  private final JvmCluster cluster;
   private final Relay proxy;
   private final Terminal terminal;
   private final SparseDisk older;
@@ -82,10 +82,10 @@ class ProxyAttackIT {
     }
     older = before;
     newer = after.write(work.resolve("newer.raw"));
-    relayed = new RelayedCluster(work.resolve("cluster"));
-    proxy = relayed.blockPort();
-    terminal = relayed.terminal(work);
-    relayed.cluster().client().importImage(NORTH, "older", older.write(work.resolve("older.raw")));
+    cluster = JvmCluster.with().olderVersions().relays().open(work.resolve("cluster"));
+    proxy = cluster.relays().blockPort();
+    terminal = cluster.terminal(work);
+    cluster.client().importImage(NORTH, "older", older.write(work.resolve("older.raw")));
   }
 
   @AfterEach
@@ -95,7 +95,7 @@ class ProxyAttackIT {
 
   @AfterAll
   void stop() {
-    relayed.close();
+    cluster.close();
   }
 
   @ParameterizedTest
@@ -121,7 +121,7 @@ class ProxyAttackIT {
    */
   @Test
   void aChangedPatchIsFetchedAgain() throws Exception {
-    ClusterClient client = relayed.cluster().client();
+    ClusterClient client = cluster.client();
     client.importImage(NORTH, "weekly", older.write(work.resolve("older.raw")));
     terminal.here("image", "copy", "weekly", "--to=south", "--wait");
     client.importImage(NORTH, "weekly", newer);

@@ -19,7 +19,8 @@ import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.process.JoinedSites;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +43,8 @@ class RecordFloodIT {
   @Test
   void aFloodOfRecordsFailsNoRequestAndReachesNoOtherSite(@TempDir Path work) throws Exception {
     try (JoinedSites sites = new JoinedSites(work, "127.0.0.1", "1h")) {
-      sites.start(JoinedSites.SERVER, "kafka", "coordinator", "region-agent");
-      sites.terminal().here(sites.on("shop", sites.add("shop")));
+      sites.start(Role.headOffice());
+      sites.join("shop");
       ClusterClient client = new ClusterClient(sites.login());
       KafkaSettings stolen =
           new KafkaSettings(
@@ -63,10 +64,7 @@ class RecordFloodIT {
       assertThat(client.createKey(JoinedSites.SERVER)).isNotEmpty();
 
       assertThat(
-              sites
-                  .log(JoinedSites.SERVER, "coordinator")
-                  .lines()
-                  .filter(line -> line.contains("WARN")))
+              sites.process(Role.COORDINATOR).out().lines().filter(line -> line.contains("WARN")))
           .anyMatch(line -> line.contains("over its budget") && line.contains("shop"))
           .hasSizeLessThan(250);
       assertThat(bytesAboutShop(stolen)).as("of 500 KB of registrations").isBetween(1L, 10_000L);

@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,7 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,12 +71,12 @@ class AccessRulesIT {
 
   private final Path work;
   private final SecuredKafka kafka;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
 
   AccessRulesIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
-    this.cluster = InProcessCluster.startOn(kafka, work.resolve("cluster"));
+    this.cluster = JvmCluster.with().kafka(kafka).open(work.resolve("cluster"));
   }
 
   @AfterAll

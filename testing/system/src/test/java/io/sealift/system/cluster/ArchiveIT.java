@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,8 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +43,7 @@ class ArchiveIT {
   @Test
   void anOldJobLooksTheSameAsBefore(@TempDir Path work) throws Exception {
     Path disk = new TestDisk(11, 1, 1).write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       ClusterClient client = cluster.client();
       String image = client.importImage(NORTH, "web", disk);
       String copy = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
@@ -50,9 +52,9 @@ class ArchiveIT {
       JsonNode before = client.job(copy);
       JsonNode timeline = client.get("/v1/jobs/" + copy + "/timeline");
 
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       cluster.archiveAfter(Duration.ofSeconds(1));
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       Awaitility.await()
           .atMost(ClusterClient.TIMEOUT)
           .until(() -> client.get("/v1/jobs").path("total").asInt() == 0);
@@ -67,8 +69,8 @@ class ArchiveIT {
       assertThat(client.get("/v1/images/" + copied).path("origin").asText()).isEqualTo("COPY");
       assertThat(client.get("/v1/images/" + image).path("origin").asText()).isEqualTo("IMPORT");
 
-      cluster.stopCoordinator();
-      cluster.startCoordinator();
+      cluster.stop(Role.COORDINATOR);
+      cluster.start(Role.COORDINATOR);
       assertThat(client.job(copy).path("state").asText()).isEqualTo("SUCCEEDED");
     }
   }
@@ -76,11 +78,11 @@ class ArchiveIT {
   @Test
   void theCommandLineListsAllPages(@TempDir Path work) throws Exception {
     Path disk = new TestDisk(11, 1, 1).write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       cluster.client().importImage(NORTH, "web", disk);
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       cluster.archiveAfter(Duration.ofSeconds(1));
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       String first = awaitArchived(cluster, 1).get(0);
       List<String> ids =
           new ArrayList<>(IntStream.range(0, 250).mapToObj("j-%020d"::formatted).toList());
@@ -104,7 +106,7 @@ class ArchiveIT {
   void oneAccountCannotKeepOthersFromTheArchive(@TempDir Path work) throws Exception {
     Path disk = new TestDisk(11, 1, 1).write(work.resolve("disk.raw"));
     ExecutorService greedy = Executors.newCachedThreadPool();
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       ClusterClient other =
           new ClusterClient(
               new ClientSettings(
@@ -113,9 +115,9 @@ class ArchiveIT {
                   Optional.empty()));
       other.importImage(NORTH, "web", disk);
       cluster.client().importImage(NORTH, "web", disk);
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       cluster.archiveAfter(Duration.ofSeconds(1));
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       awaitArchived(cluster, 1);
       CountDownLatch refused = new CountDownLatch(1);
       for (int loop = 0; loop < 8; loop++) {
@@ -153,15 +155,14 @@ class ArchiveIT {
             .jobs());
   }
 
-  private static List<String> awaitArchived(InProcessCluster cluster, int jobs) {
+  private static List<String> awaitArchived(JvmCluster cluster, int jobs) {
     return Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .until(() -> listed(cluster), ids -> ids.size() == jobs);
   }
 
   /** Returns the ids that the command prints; none while the archive cannot be read. */
-  private static List<String> listed(InProcessCluster cluster, String... options)
-      throws IOException {
+  private static List<String> listed(JvmCluster cluster, String... options) throws IOException {
     String[] line =
         Stream.concat(Stream.of("job", "list", "--state", "archived", "--json"), Stream.of(options))
             .toArray(String[]::new);
@@ -173,7 +174,7 @@ class ArchiveIT {
         .toList();
   }
 
-  private static void archiveCopies(InProcessCluster cluster, String job, List<String> ids) {
+  private static void archiveCopies(JvmCluster cluster, String job, List<String> ids) {
     ConsumerRecord<String, byte[]> original =
         cluster.records(Topics.ARCHIVE).records().stream()
             .filter(record -> record.key().startsWith(CopyJob.KIND))

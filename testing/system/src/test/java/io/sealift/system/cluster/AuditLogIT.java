@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -14,6 +14,7 @@ import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.RecordSignature;
 import io.sealift.system.cluster.SignedCaller.Answer;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -56,7 +57,7 @@ class AuditLogIT {
   }
 
   private AuditRecords agent(String region) {
-    return cluster.audit(InProcessCluster.agentName(region, 1));
+    return cluster.audit(Role.agent(region).name());
   }
 
   private JsonNode requireRecord(Answer answer, String outcome) {

@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.app.broker.FreePort;
@@ -9,6 +9,8 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.CertificateFiles;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -26,7 +28,7 @@ final class Branch implements AutoCloseable {
 
   private final Path work;
 
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final RegionAgentSettings.Ports ports;
   private Relay toKafka;
   private Relay toCoordinator;
@@ -66,18 +68,20 @@ final class Branch implements AutoCloseable {
     ClearKafka kafka = new ClearKafka(work.resolve("kafka"));
     toKafka = new Relay(URI.create("kafka://" + kafka.bootstrapServers()).getPort());
     cluster =
-        InProcessCluster.startOn(new LinkedKafka(kafka, toKafka.port()), work.resolve("cluster"));
+        JvmCluster.with()
+            .kafka(new LinkedKafka(kafka, toKafka.port()))
+            .open(work.resolve("cluster"));
     toCoordinator = new Relay(cluster.endpoint().getPort());
     int blockPort = FreePort.any();
     // As at a real site, the agent has the same address after a restart.
     ports =
         new RegionAgentSettings.Ports(
             blockPort, FreePort.anyBut(blockPort), 0, Optional.empty(), Optional.empty());
-    cluster.stopAgent(SOUTH, 1);
-    cluster.startAgent(SOUTH, 1, "127.0.0.1", ports);
+    cluster.stop(Role.agent(SOUTH));
+    cluster.startAgent(Role.agent(SOUTH), ports);
   }
 
-  InProcessCluster cluster() {
+  JvmCluster cluster() {
     return cluster;
   }
 
@@ -113,9 +117,9 @@ final class Branch implements AutoCloseable {
 
   /** Returns when the agent serves hosts, whether or not it can join the cluster. */
   void restartAgent() throws IOException {
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     cluster.startsAlone = true;
-    cluster.startAgent(SOUTH, 1, "127.0.0.1", ports);
+    cluster.startAgent(Role.agent(SOUTH), ports);
   }
 
   /** Says why the coordinator counts the south as behind. */

@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
@@ -40,7 +42,7 @@ class BucketRegionsIT {
   private final S3Server seaweed;
   private final S3Server garage;
   private final Relay line;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final Terminal terminal;
 
@@ -52,9 +54,10 @@ class BucketRegionsIT {
     line = new Relay(seaweed.endpoint().getPort());
     URI relayed = URI.create("http://%s:%d".formatted(Relay.HOST, line.port()));
     cluster =
-        InProcessCluster.startInBuckets(
-            work.resolve("cluster"),
-            Map.of(NORTH, seaweed.bucket(NORTH, relayed), SOUTH, garage.bucket(SOUTH)));
+        JvmCluster.with()
+            .olderVersions()
+            .buckets(Map.of(NORTH, seaweed.bucket(NORTH, relayed), SOUTH, garage.bucket(SOUTH)))
+            .open(work.resolve("cluster"));
     client = cluster.client();
     terminal = new Terminal(work, client.environment());
   }
@@ -187,7 +190,7 @@ class BucketRegionsIT {
   @ParameterizedTest
   @CsvSource({"north, without Vault", "south, does not keep the conditions"})
   void aSecondAgentIsRefusedWithTheReason(String region, String reason) {
-    assertThatThrownBy(() -> cluster.startAgent(region, 2))
+    assertThatThrownBy(() -> cluster.start(Role.agent(region, 2)))
         .rootCause()
         .hasMessageContainingAll("can have only one agent", reason);
   }
@@ -199,22 +202,22 @@ class BucketRegionsIT {
     String first = client.importImage(WEST, "from-directory", disk);
     String directory = cluster.store(WEST).toString();
 
-    cluster.stopAgent(WEST, 1);
+    cluster.stop(Role.agent(WEST));
     cluster.buckets.put(WEST, seaweed.bucket(WEST));
-    assertThatThrownBy(() -> cluster.startAgent(WEST, 1))
+    assertThatThrownBy(() -> cluster.start(Role.agent(WEST)))
         .rootCause()
         .hasMessageContaining("s3://images/west is not region west's store, but an empty one");
     move(directory, "s3:images/west");
-    cluster.startAgent(WEST, 1);
+    cluster.start(Role.agent(WEST));
     Directories.delete(cluster.store(WEST).resolve("snapshots"));
     until(() -> client.get("/v1/images/" + first).path("status").asText().equals("AVAILABLE"));
     terminal.assertExportIsSame(first, WEST, disk);
     String second = client.importImage(WEST, "from-bucket", disk);
 
-    cluster.stopAgent(WEST, 1);
+    cluster.stop(Role.agent(WEST));
     cluster.buckets.remove(WEST);
     move("s3:images/west", directory);
-    cluster.startAgent(WEST, 1);
+    cluster.start(Role.agent(WEST));
     terminal.assertExportIsSame(first, WEST, disk);
     terminal.assertExportIsSame(second, WEST, disk);
   }

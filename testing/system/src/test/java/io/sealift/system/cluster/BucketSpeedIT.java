@@ -1,11 +1,12 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.S3Server;
 import io.sealift.app.trial.AllAtOnce;
+import io.sealift.system.harness.JvmCluster;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -44,9 +45,11 @@ class BucketSpeedIT {
   private static void compare(Path work, TestDisk disk, int rounds) throws Exception {
     try (S3Server server = S3Server.seaweed(work.resolve("server"));
         S3Client s3 = server.client();
-        InProcessCluster cluster =
-            InProcessCluster.startInBuckets(
-                work, Map.of(NORTH, server.bucket(NORTH), SOUTH, server.bucket(SOUTH)))) {
+        JvmCluster cluster =
+            JvmCluster.with()
+                .olderVersions()
+                .buckets(Map.of(NORTH, server.bucket(NORTH), SOUTH, server.bucket(SOUTH)))
+                .open(work)) {
       ClusterClient client = cluster.client();
       String image = client.importImage(NORTH, "web", disk.write(work.resolve("disk.raw")));
       for (int round = 1; round <= rounds; round++) {
@@ -75,7 +78,7 @@ class BucketSpeedIT {
     return (disk.dataBytes() >> 20) * 1e9 / nanos;
   }
 
-  private static double requests(InProcessCluster cluster) {
+  private static double requests(JvmCluster cluster) {
     return Stream.of(NORTH, SOUTH)
         .mapToDouble(region -> cluster.metrics(region, 1).value("sealift_s3_requests_total"))
         .sum();

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A broker that hears everybody, and can be away for a while. */
-final class ClearKafka implements TestKafka {
+public final class ClearKafka implements TestKafka {
   private final Path directory;
   private EmbeddedKafka kafka;
 
-  ClearKafka(Path directory) throws IOException {
+  public ClearKafka(Path directory) throws IOException {
     this.directory = Files.createDirectories(directory);
     this.kafka = new EmbeddedKafka(directory, 0);
   }

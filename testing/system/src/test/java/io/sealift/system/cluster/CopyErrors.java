@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 
 import com.aliyun.ecs20140526.models.CancelCopyImageRequest;
 import com.aliyun.ecs20140526.models.CopyImageRequest;

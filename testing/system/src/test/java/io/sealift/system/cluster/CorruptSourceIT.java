@@ -1,14 +1,15 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
@@ -34,13 +35,13 @@ class CorruptSourceIT {
 
   private final Path work;
 
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
 
   CorruptSourceIT(@TempDir Path work) throws Exception {
     this.work = work;
 
-    this.cluster = InProcessCluster.startWithOlderVersions(work.resolve("cluster"));
+    this.cluster = JvmCluster.with().olderVersions().open(work.resolve("cluster"));
     this.client = cluster.client();
   }
 

@@ -1,13 +1,15 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.kafka.TopicDamage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ class DamagedTaskIT {
   private final Path disk;
   private final ClearKafka kafka;
   private final TopicDamage damage;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
 
@@ -46,7 +48,7 @@ class DamagedTaskIT {
     this.disk = DISK.write(work.resolve("disk.raw"));
     this.kafka = new ClearKafka(work.resolve("kafka"));
     this.damage = new TopicDamage(work.resolve("kafka"));
-    this.cluster = InProcessCluster.startOn(kafka, work.resolve("cluster"));
+    this.cluster = JvmCluster.with().kafka(kafka).open(work.resolve("cluster"));
     this.client = cluster.client();
     this.imageId = client.importImage(NORTH, "web", disk);
   }
@@ -144,14 +146,14 @@ class DamagedTaskIT {
 
   /** Submits a copy whose first task is damaged before an agent can take it. */
   private String copyWithADamagedTask() throws Exception {
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     long before = tasks();
     String jobId = submit();
     Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> tasks() > before);
     kafka.stop();
     damage.damageLast(TASKS, TopicDamage.CHECKSUM);
     kafka.startAgain();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
     return jobId;
   }
 

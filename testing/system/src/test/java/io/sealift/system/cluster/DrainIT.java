@@ -1,12 +1,14 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,14 +36,14 @@ class DrainIT {
 
   private final Path work;
   private final Path disk;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
 
   DrainIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     this.imageId = client.importImage(NORTH, "drained", disk);
   }
@@ -54,9 +56,9 @@ class DrainIT {
   /** Starts the agent that leaves, with its grace, a copy that it works on, and another agent. */
   private String copyWithAnAgentThatLeaves(String region, Duration grace, long bytesPerSecond)
       throws Exception {
-    cluster.stopAgent(region, LEAVING);
-    cluster.stopAgent(region, STAYING);
-    cluster.startAgent(region, LEAVING, grace);
+    cluster.stop(Role.agent(region, LEAVING));
+    cluster.stop(Role.agent(region, STAYING));
+    cluster.startAgent(Role.agent(region, LEAVING), grace);
     String jobId =
         client.submit(
             ClusterClient.newCopy(imageId, NORTH, SOUTH).put("maxBytesPerSecond", bytesPerSecond));
@@ -65,7 +67,7 @@ class DrainIT {
         .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(() -> isBusy(region));
-    cluster.startAgent(region, STAYING);
+    cluster.start(Role.agent(region, STAYING));
     return jobId;
   }
 
@@ -131,7 +133,7 @@ class DrainIT {
             .atMost(ClusterClient.TIMEOUT)
             .until(() -> begun(jobId), attempts -> !attempts.isEmpty());
 
-    cluster.stopAgent(SOUTH, LEAVING);
+    cluster.stop(Role.agent(SOUTH, LEAVING));
 
     requireUnderWayAndHurry(jobId);
     Set<String> ended = attempts(jobId, "segment-sealed", LEAVING);
@@ -149,7 +151,7 @@ class DrainIT {
     String jobId = copyWithAnAgentThatLeaves(SOUTH, SHORT, MINUTES_FOR_A_SEGMENT);
     long start = System.nanoTime();
 
-    cluster.stopAgent(SOUTH, LEAVING);
+    cluster.stop(Role.agent(SOUTH, LEAVING));
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
     assertThat(failures(jobId))
@@ -164,7 +166,7 @@ class DrainIT {
   void aSourceAgentThatStopsSendsWhatItHasBegun() throws Exception {
     String jobId = copyWithAnAgentThatLeaves(NORTH, LONG, SECONDS_FOR_A_SEGMENT);
 
-    cluster.stopAgent(NORTH, LEAVING);
+    cluster.stop(Role.agent(NORTH, LEAVING));
 
     requireUnderWayAndHurry(jobId);
     assertEqualToSource(jobId);

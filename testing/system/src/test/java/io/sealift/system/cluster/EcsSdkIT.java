@@ -1,9 +1,9 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.EcsUser.assertRefused;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aliyun.ecs20140526.Client;
@@ -24,6 +24,8 @@ import com.aliyuncs.IAcsClient;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.security.signature.AccessKey;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,7 +45,7 @@ class EcsSdkIT {
 
   private final Path work;
   private final Path disk;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient rest;
   private final Client ecs;
   private final Client ecsWithOldSignature;
@@ -56,7 +58,8 @@ class EcsSdkIT {
   EcsSdkIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
-    this.cluster = InProcessCluster.startLimited(work.resolve("cluster"), 200 << 20, MOST_IMAGES);
+    this.cluster =
+        JvmCluster.with().imageLimits(200 << 20, MOST_IMAGES).open(work.resolve("cluster"));
     this.rest = cluster.client();
     EcsClients clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
@@ -132,7 +135,7 @@ class EcsSdkIT {
 
   @Test
   void aCancelledCopyLeavesNothing() throws Exception {
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     try {
       String copy = user.copy(user.copyTo(SOUTH, "to_be_cancelled"));
       String snapshotId = EcsUser.systemSnapshot(user.find(SOUTH, copy).get(0));
@@ -165,7 +168,7 @@ class EcsSdkIT {
           "The specified ImageId does not exist.",
           CopyErrors.cancel(SOUTH, copy));
     } finally {
-      cluster.startAgent(SOUTH, 1);
+      cluster.start(Role.agent(SOUTH));
     }
   }
 
@@ -218,7 +221,7 @@ class EcsSdkIT {
     String sealed =
         user.copy(user.copyTo(NORTH, "to_be_lost").setEncrypted(true).setKMSKeyId(keyId));
     user.awaitAvailable(NORTH, sealed);
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     try {
       String copy = user.copy(user.copyTo(SOUTH, "lost").setImageId(sealed));
       rest.awaitOperation(rest.post("/v1/keys/" + keyId + "/disable"));
@@ -232,7 +235,7 @@ class EcsSdkIT {
       ecs.deleteImage(new DeleteImageRequest().setRegionId(SOUTH).setImageId(copy));
       assertThat(user.find(SOUTH, copy)).isEmpty();
     } finally {
-      cluster.startAgent(SOUTH, 1);
+      cluster.start(Role.agent(SOUTH));
     }
   }
 
@@ -252,7 +255,7 @@ class EcsSdkIT {
   @Test
   void aNameIsTakenOnceAndAnImageIsCopiedOnceAtATime() throws Exception {
     String another = rest.importImage(NORTH, "another", disk);
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     String copy;
     try {
       copy = user.copy(user.copyTo(SOUTH, "taken").setImageId(another));
@@ -263,7 +266,7 @@ class EcsSdkIT {
               + " completed before performing the next operation.",
           user.copyTo(SOUTH, "free").setImageId(another));
     } finally {
-      cluster.startAgent(SOUTH, 1);
+      cluster.start(Role.agent(SOUTH));
     }
     user.awaitAvailable(SOUTH, copy);
 

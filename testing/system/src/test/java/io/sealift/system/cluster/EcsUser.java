@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 

@@ -23,6 +23,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,18 +40,18 @@ import java.util.concurrent.ConcurrentHashMap;
  * forged manifest, and the region's own checks never find anything. Safe for use by many threads.
  */
 final class HostileAgent {
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final String region;
   private final Set<SnapshotId> forged = ConcurrentHashMap.newKeySet();
   private volatile Optional<Forgery> forgery = Optional.empty();
 
   /** Takes over a region of a running cluster. It stays honest until {@link #forges}. */
-  HostileAgent(InProcessCluster cluster, String region) throws IOException {
+  HostileAgent(JvmCluster cluster, String region) throws IOException {
     this.cluster = cluster;
     this.region = region;
     cluster.reports.put(region, Lies::new);
-    cluster.stopAgent(region, 1);
-    cluster.startAgent(region, 1);
+    cluster.stop(Role.agent(region));
+    cluster.start(Role.agent(region));
   }
 
   /** Forges each snapshot that the region commits during this work. */

@@ -1,12 +1,14 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.nbd.NbdClient;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
@@ -44,7 +46,7 @@ class HostileAgentIT {
   private static final int BLOCKS = 4;
 
   private final Path work;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final HostileAgent west;
   private int accounts;
   private ClusterClient client;
@@ -53,7 +55,7 @@ class HostileAgentIT {
   HostileAgentIT(@TempDir Path work) throws Exception {
     this.work = work;
     SecuredKafka kafka = new SecuredKafka(work.resolve("broker"), "north,south,west");
-    this.cluster = InProcessCluster.startWithOlderVersions(kafka, work.resolve("cluster"));
+    this.cluster = JvmCluster.with().kafka(kafka).olderVersions().open(work.resolve("cluster"));
     this.west = new HostileAgent(cluster, WEST);
     this.client = cluster.client();
     this.disk = work;
@@ -157,7 +159,7 @@ class HostileAgentIT {
         });
 
     SnapshotFiles damaged;
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     try {
       damaged = damage(original);
       Map<String, SnapshotFiles.Identity> before = damaged.segments();
@@ -166,7 +168,7 @@ class HostileAgentIT {
       assertThat(image(original).path("status").asText()).isEqualTo("DAMAGED");
       assertThat(damaged.segments()).isNotEmpty().isEqualTo(before);
     } finally {
-      cluster.startAgent(SOUTH, 1);
+      cluster.start(Role.agent(SOUTH));
     }
 
     awaitRepair(original, damaged);
@@ -191,14 +193,14 @@ class HostileAgentIT {
     String original = client.importImage(NORTH, NAME, disk);
     String forged = west.forges(Forgery.ALL_HASHES, () -> copy(original, NORTH, WEST));
 
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     try {
       client.output("image", "replicate", NAME, "--to", "south,west");
       awaitListedAsFaulty(forged);
 
       assertThat(availableIn(SOUTH)).isEmpty();
     } finally {
-      cluster.startAgent(NORTH, 1);
+      cluster.start(Role.agent(NORTH));
     }
 
     until("the rule's copy", () -> !availableIn(SOUTH).isEmpty());
@@ -305,9 +307,9 @@ class HostileAgentIT {
     SnapshotFiles rewritten = files(original);
     Path output = work.resolve(original);
     // The new agent has not seen the genuine manifest.
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     west.rewrite(NORTH, snapshot(original), way);
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
 
     // It depends on the speed of the repair whether the export fails.
     if (client.export(original, NORTH, output).exitCode() == 0) {

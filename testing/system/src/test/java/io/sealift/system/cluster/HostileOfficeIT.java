@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.BranchHost.assertFails;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +21,8 @@ import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.ticket.TextSigner;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.SshKeygen;
@@ -66,7 +68,7 @@ class HostileOfficeIT {
 
   private final Path work;
   private final Branch branch;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final BranchHost host;
   private final Path genuine;
   private final Path backdoor;
@@ -172,7 +174,7 @@ class HostileOfficeIT {
   void aForgedViewGivesNoOtherBytes(String fields) throws Exception {
     if (honestView.isEmpty()) {
       branch.awaitCaughtUp();
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       for (var record : cluster.records(TOPIC).records()) {
         honestView.add(VIEWS.decode(record.value()));
       }

@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.RestFailure;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,14 +41,14 @@ class JobControlIT {
 
   private final Path work;
   private final Path disk;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
 
   JobControlIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
-    this.cluster = InProcessCluster.start(work.resolve("cluster"), 1);
+    this.cluster = JvmCluster.with().runningPerRegion(1).open(work.resolve("cluster"));
     this.client = cluster.client();
     this.imageId = client.importImage(NORTH, "web", disk);
   }
@@ -155,7 +157,7 @@ class JobControlIT {
 
   @Test
   void aTargetIsCancelledInPreflight() throws Exception {
-    cluster.stopAgent(WEST, 1);
+    cluster.stop(Role.agent(WEST));
     String jobId;
     try {
       jobId = submitSlow(WEST);
@@ -165,7 +167,7 @@ class JobControlIT {
 
       client.awaitState(jobId, WEST, "CANCELLED");
     } finally {
-      cluster.startAgent(WEST, 1);
+      cluster.start(Role.agent(WEST));
     }
     // What comes after it in the topic is done: the agent has passed the cancelled target's task.
     String later = client.submit(ClusterClient.newCopy(imageId, NORTH, WEST));

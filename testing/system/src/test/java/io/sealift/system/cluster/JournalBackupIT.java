@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +16,8 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.runtime.file.DataFormat;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
@@ -54,7 +56,7 @@ class JournalBackupIT {
         backup.restore(Stream.concat(Stream.of(config), Stream.of(more)).toArray(String[]::new)));
   }
 
-  private Terminal administrator(InProcessCluster cluster) {
+  private Terminal administrator(JvmCluster cluster) {
     return new Terminal(work, cluster.client().environment());
   }
 
@@ -67,7 +69,7 @@ class JournalBackupIT {
   }
 
   /** Holders keep the last backup of each series. */
-  private String seriesOfANewBackup(InProcessCluster cluster) throws IOException {
+  private String seriesOfANewBackup(JvmCluster cluster) throws IOException {
     JsonNode made = administrator(cluster).runHere("backup", "create", "--json").result();
     return SealedBackup.read(Path.of(made.requiredAt("/machines/0/file").asText()))
         .label()
@@ -95,7 +97,7 @@ class JournalBackupIT {
   void aLostJournalComesBackForEveryCoordinatorAndOnlyWithANewAccessKey() throws Exception {
     Path disk = DISK.write(work.resolve("disk.raw"));
     CoordinatorFiles files = new CoordinatorFiles(work.resolve("cluster").resolve("coordinator"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       Files.write(
           work.resolve("coordinator.properties"),
           List.of(
@@ -113,9 +115,9 @@ class JournalBackupIT {
       aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(cluster, files, backup);
       assertThat(restore(backup, "--replace-journal").err()).contains("stop all coordinators");
 
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       secretsOfAFailedStartAreNotSavedButReplaced(files, kafka, backup);
-      new TopicChanges(kafka, InProcessCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
       assertNoBackup(files, kafka, "the journal is empty or has lost records");
       interrupt(kafka, Topics.JOURNAL_TRANSACTIONAL_ID, false);
       String oldKey = Files.readString(files.administrator());
@@ -130,16 +132,16 @@ class JournalBackupIT {
       // As on another machine, which has seen many owners since the backup.
       Files.writeString(files.journalMark(), DataFormat.CURRENT + ":1000");
       Files.writeString(files.administrator(), oldKey);
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> lastClaim(cluster).contains("coordinator-"));
       assertThat(new SignedCaller(cluster.client()).rest("GET", "/v1/images", "").status())
           .isEqualTo(401);
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
 
       Files.writeString(files.administrator(), newKey);
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       ClusterClient client = cluster.client();
       String job = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
       client.awaitSucceeded(job);
@@ -148,10 +150,10 @@ class JournalBackupIT {
       administrator(cluster).here("backup", "create");
       assertThat(seriesOfANewBackup(cluster)).isEqualTo(series);
 
-      cluster.stopCoordinator();
-      new TopicChanges(kafka, InProcessCluster.REGIONS).makeAnew(Topics.JOURNAL);
+      cluster.stop(Role.COORDINATOR);
+      new TopicChanges(kafka, JvmCluster.REGIONS).makeAnew(Topics.JOURNAL);
       Files.delete(files.journalMark());
-      cluster.startCoordinator();
+      cluster.start(Role.COORDINATOR);
       assertThat(seriesOfANewBackup(cluster))
           .as("of a cluster that started empty")
           .isNotEqualTo(series);
@@ -159,7 +161,7 @@ class JournalBackupIT {
   }
 
   private void aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(
-      InProcessCluster cluster, CoordinatorFiles files, SavedBackup older) throws IOException {
+      JvmCluster cluster, CoordinatorFiles files, SavedBackup older) throws IOException {
     RecoveryFile before = RecoveryFile.read(files).orElseThrow();
     JsonNode printed =
         administrator(cluster).here("backup", "new-key", "--recovery-key", older.key().toString());
@@ -192,7 +194,7 @@ class JournalBackupIT {
     assertThat(files.administrator()).hasContent(administrator);
   }
 
-  private static String lastClaim(InProcessCluster cluster) {
+  private static String lastClaim(JvmCluster cluster) {
     return cluster.records(Topics.JOURNAL).records().stream()
         .filter(record -> EngineClaim.KEY.equals(record.key()))
         .map(record -> new String(record.value(), StandardCharsets.UTF_8))

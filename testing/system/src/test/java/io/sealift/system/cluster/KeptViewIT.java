@@ -1,11 +1,13 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.BranchHost.assertFails;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.kafka.TopicChanges;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KeptViewIT {
   private final Path work;
   private final Branch branch;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final Path image;
   private final BranchHost host;
   private final String disk;
@@ -68,8 +70,8 @@ class KeptViewIT {
   }
 
   private void loseTheJournal() throws Exception {
-    cluster.stopCoordinator();
-    new TopicChanges(KafkaSettings.of(cluster.kafkaServers()), InProcessCluster.REGIONS)
+    cluster.stop(Role.COORDINATOR);
+    new TopicChanges(KafkaSettings.of(cluster.kafkaServers()), JvmCluster.REGIONS)
         .makeAnew(Topics.JOURNAL);
   }
 
@@ -115,7 +117,7 @@ class KeptViewIT {
 
     loseTheJournal();
     restore(backup);
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
 
     awaitBehind("the restore is not confirmed");
     newer.assertExports("later", later);
@@ -135,7 +137,7 @@ class KeptViewIT {
   void aNewHeadOfficeStopsNoHostBeforeItsRebuild() throws Exception {
     loseTheJournal();
     Files.delete(files().journalMark());
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
 
     awaitBehind("waits for a rebuild");
     host.assertExports("web", image);

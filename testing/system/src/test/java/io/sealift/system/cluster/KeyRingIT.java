@@ -1,10 +1,12 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +25,7 @@ class KeyRingIT {
   private static final TestDisk DISK = new TestDisk(43, 3, 3);
 
   @TempDir private Path work;
-  private InProcessCluster cluster;
+  private JvmCluster cluster;
   private ClusterClient client;
   private Path disk;
   private Path ring;
@@ -31,7 +33,7 @@ class KeyRingIT {
   @BeforeEach
   void start() throws Exception {
     disk = DISK.write(work.resolve("disk.raw"));
-    cluster = InProcessCluster.start(work.resolve("cluster"));
+    cluster = JvmCluster.open(work.resolve("cluster"));
     client = cluster.client();
     ring = cluster.keyRing(NORTH).resolve("keys.sealed");
   }
@@ -81,9 +83,9 @@ class KeyRingIT {
   }
 
   private void loseTheRing(String image) throws Exception {
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     Files.delete(ring);
-    assertThatThrownBy(() -> cluster.startAgent(NORTH, 1))
+    assertThatThrownBy(() -> cluster.start(Role.agent(NORTH)))
         .rootCause()
         .hasMessageStartingWith("there is no key ring in")
         .hasMessageEndingWith("sealift region accept-key-ring north");
@@ -93,7 +95,7 @@ class KeyRingIT {
 
     assertThat(accept("--yes")).contains("gave up its key ring; 2 images and 2 snapshots are lost");
 
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
     awaitStatus(image, "LOST");
     String again = client.importImage(NORTH, "again", disk);
     client.awaitSucceeded(client.submit(ClusterClient.copy(again, NORTH, SOUTH)));

@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.EcsUser.assertRefused;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aliyun.kms20160120.Client;

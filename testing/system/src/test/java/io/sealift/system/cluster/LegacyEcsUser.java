@@ -15,6 +15,7 @@ import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse.Image;
 import com.aliyuncs.ecs.model.v20140526.ModifyImageSharePermissionRequest;
 import com.aliyuncs.ecs.model.v20140526.TagResourcesRequest;
 import com.aliyuncs.exceptions.ClientException;
+import io.sealift.system.harness.JvmCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,11 +32,7 @@ record LegacyEcsUser(Map<String, IAcsClient> clients) {
     // The client asks nobody where a region is that it was told the address of.
     Map<String, IAcsClient> byRegion = new HashMap<>();
     for (String region :
-        List.of(
-            InProcessCluster.NORTH,
-            InProcessCluster.SOUTH,
-            InProcessCluster.WEST,
-            CopyErrors.NOWHERE)) {
+        List.of(JvmCluster.NORTH, JvmCluster.SOUTH, JvmCluster.WEST, CopyErrors.NOWHERE)) {
       byRegion.put(region, clients.legacy(region));
     }
     return new LegacyEcsUser(byRegion);

@@ -1,12 +1,13 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.system.harness.JvmCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetricsIT {
   private static final TestDisk DISK = new TestDisk(29, 3, 4);
 
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final JsonNode image;
   private final Scrape coordinator;
@@ -34,7 +35,7 @@ class MetricsIT {
   private final Scrape west;
 
   MetricsIT(@TempDir Path work) throws Exception {
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     String imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
     this.image = client.get("/v1/images/" + imageId);

@@ -1,10 +1,12 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
@@ -20,23 +22,23 @@ class MissingStoreIT {
   @Test
   void aRegionWorksOnlyWithItsOwnStoreUntilAnotherIsAccepted() throws Exception {
     Path disk = DISK.write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       ClusterClient client = cluster.client();
       String image = client.importImage(NORTH, "web", disk);
       Path store = cluster.store(NORTH);
       Path away = work.resolve("away");
 
-      cluster.stopAgent(NORTH, 1);
+      cluster.stop(Role.agent(NORTH));
       Files.move(store, away);
       refused(cluster, "%s is not region north's store, but an empty one".formatted(store));
       awaitStatus(client, image, "UNREACHABLE");
 
       Files.move(store, work.resolve("mount-point"));
       Files.move(away, store);
-      cluster.startAgent(NORTH, 1);
+      cluster.start(Role.agent(NORTH));
       awaitStatus(client, image, "AVAILABLE");
 
-      cluster.stopAgent(NORTH, 1);
+      cluster.stop(Role.agent(NORTH));
       Files.move(store, away);
       refused(cluster, "if its disk is lost: sealift region accept-store north");
       awaitStatus(client, image, "UNREACHABLE");
@@ -46,14 +48,16 @@ class MissingStoreIT {
           .contains("region north now uses another store; 1 image and 1 snapshot are lost");
       awaitStatus(client, image, "LOST");
 
-      cluster.startAgent(NORTH, 1);
+      cluster.start(Role.agent(NORTH));
       String again = client.importImage(NORTH, "web-again", disk);
       client.awaitSucceeded(client.submit(ClusterClient.copy(again, NORTH, SOUTH)));
     }
   }
 
-  private static void refused(InProcessCluster cluster, String reason) {
-    assertThatThrownBy(() -> cluster.startAgent(NORTH, 1)).rootCause().hasMessageContaining(reason);
+  private static void refused(JvmCluster cluster, String reason) {
+    assertThatThrownBy(() -> cluster.start(Role.agent(NORTH)))
+        .rootCause()
+        .hasMessageContaining(reason);
   }
 
   private static void awaitStatus(ClusterClient client, String image, String status) {

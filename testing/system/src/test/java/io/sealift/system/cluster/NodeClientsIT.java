@@ -1,9 +1,11 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,12 +26,12 @@ class NodeClientsIT {
   private static final Path PROGRAMS = Path.of("src/test/resources/node-clients");
   private static final Path INSTALLED = Path.of("target/node-clients").toAbsolutePath();
 
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final String imageId;
 
   NodeClientsIT(@TempDir Path work) throws Exception {
     requireSoftware(install(), "npm cannot install the official Node.js clients");
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     Path disk = new TestDisk(31, 1, 2).write(work.resolve("disk.raw"));
     this.imageId = cluster.client().importImage(NORTH, "web", disk);
   }
@@ -66,9 +68,9 @@ class NodeClientsIT {
 
   @Test
   void aRunningCopyIsCancelled() throws IOException {
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     run("cancel-copy.js", imageId);
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
   }
 
   @Test

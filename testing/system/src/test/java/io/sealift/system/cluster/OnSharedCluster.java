@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.system.harness.JvmCluster;
 import java.io.IOException;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -56,11 +57,11 @@ public @interface OnSharedCluster {
     private static final class Started implements AutoCloseable {
       private final Path directory = Files.createTempDirectory("shared-cluster");
       private final SecuredKafka kafka;
-      private final InProcessCluster cluster;
+      private final JvmCluster cluster;
 
       Started() throws IOException, InterruptedException, TimeoutException {
         kafka = new SecuredKafka(directory.resolve("secured"), "north,south,west");
-        cluster = InProcessCluster.startWithOlderVersions(kafka, directory.resolve("cluster"));
+        cluster = JvmCluster.with().kafka(kafka).olderVersions().open(directory.resolve("cluster"));
       }
 
       SharedCluster withAccount(String account) {

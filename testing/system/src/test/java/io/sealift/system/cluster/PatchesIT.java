@@ -1,10 +1,12 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,17 +41,15 @@ class PatchesIT {
   private static final int MAX_REPEATED_BYTES = 4 * MIB;
 
   private final Path work;
-  private final RelayedCluster relayed;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final Relay line;
 
   PatchesIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.relayed = new RelayedCluster(work.resolve("cluster"));
-    this.cluster = relayed.cluster();
+    this.cluster = JvmCluster.with().olderVersions().relays().open(work.resolve("cluster"));
     this.client = cluster.client();
-    this.line = relayed.blockPort();
+    this.line = cluster.relays().blockPort();
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ class PatchesIT {
 
   @AfterAll
   void stop() {
-    relayed.close();
+    cluster.close();
   }
 
   @Test
@@ -94,7 +94,8 @@ class PatchesIT {
         CompletableFuture.supplyAsync(
             () -> client.importImage(NORTH, name, disk, "--transfer=" + mode));
     awaitWritten(awaitJobOf(name), (long) WRITTEN_BYTES * compression);
-    relayed.restartNorth();
+    cluster.stop(Role.agent(NORTH));
+    cluster.start(Role.agent(NORTH));
     line.repair();
 
     assertFewRepeated(
@@ -115,9 +116,9 @@ class PatchesIT {
 
     String job = client.submit(ClusterClient.copy(newer, NORTH, SOUTH).put("transfer", mode));
     awaitWritten(job, WRITTEN_BYTES * 3L);
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     line.repair();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
 
     client.awaitSucceeded(job);
     assertFewRepeated(client.imageOf(job, SOUTH), SOUTH, disk, before);

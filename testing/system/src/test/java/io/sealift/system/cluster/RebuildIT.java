@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +11,7 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Terminal;
 import io.sealift.system.process.Workplace;
@@ -42,7 +43,7 @@ class RebuildIT {
 
   /** Three regions with the same image, in the south under a customer's key. Returns that key. */
   private String fill(Path directory, Path disk) throws Exception {
-    try (InProcessCluster cluster = InProcessCluster.start(directory)) {
+    try (JvmCluster cluster = JvmCluster.open(directory)) {
       ClusterClient client = cluster.client();
       String imageId = client.importImage(NORTH, "web", disk);
       String key = client.createKey(SOUTH);
@@ -87,7 +88,7 @@ class RebuildIT {
   }
 
   /** Every file in the stores of all regions, with what makes it the same file. */
-  private static Map<Path, Object> files(InProcessCluster cluster) throws IOException {
+  private static Map<Path, Object> files(JvmCluster cluster) throws IOException {
     Map<Path, Object> found = new TreeMap<>();
     for (String region : ALL) {
       try (Stream<Path> paths = Files.walk(cluster.store(region).resolve("snapshots"))) {
@@ -110,7 +111,7 @@ class RebuildIT {
     return regions;
   }
 
-  private static void awaitSweeps(InProcessCluster cluster) {
+  private static void awaitSweeps(JvmCluster cluster) {
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .until(
@@ -140,7 +141,7 @@ class RebuildIT {
     delete(directory.resolve("kafka"));
     Files.delete(directory.resolve("coordinator").resolve("journal.generation"));
 
-    try (InProcessCluster cluster = InProcessCluster.start(directory)) {
+    try (JvmCluster cluster = JvmCluster.open(directory)) {
       ClusterClient client = cluster.client();
       client.run("rebuild");
 
@@ -157,7 +158,7 @@ class RebuildIT {
     delete(directory.resolve("kafka"));
     delete(directory.resolve("coordinator"));
 
-    try (InProcessCluster cluster = InProcessCluster.start(directory)) {
+    try (JvmCluster cluster = JvmCluster.open(directory)) {
       ClusterClient client = cluster.client();
       Map<Path, Object> before = files(cluster);
       awaitSweeps(cluster);

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * advertises {@link #HOST}, where the relay listens on the same port. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
-  static final String HOST = "127.0.0.2";
+  public static final String HOST = "127.0.0.2";
 
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -45,12 +45,12 @@ public final class Relay implements AutoCloseable {
   }
 
   /** Listens on a port that is free on both addresses. */
-  Relay() throws IOException {
+  public Relay() throws IOException {
     this(FreePort.any());
   }
 
   /** Stands before a server that listens on this port of the loopback address. */
-  Relay(int port) throws IOException {
+  public Relay(int port) throws IOException {
     this.port = port;
     server.bind(new InetSocketAddress(HOST, port));
     start(this::accept);
@@ -72,7 +72,7 @@ public final class Relay implements AutoCloseable {
     disconnect();
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 

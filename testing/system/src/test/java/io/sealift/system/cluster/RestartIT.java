@@ -1,12 +1,14 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.kafka.TopicChanges;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -48,7 +50,7 @@ class RestartIT {
   private final Path work;
   private final Path disk;
   private final ClearKafka kafka;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
   private final TopicChanges topics;
@@ -57,10 +59,9 @@ class RestartIT {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
     this.kafka = new ClearKafka(work.resolve("kafka"));
-    this.cluster = InProcessCluster.startOn(kafka, work.resolve("cluster"));
+    this.cluster = JvmCluster.with().kafka(kafka).open(work.resolve("cluster"));
     this.client = cluster.client();
-    this.topics =
-        new TopicChanges(KafkaSettings.of(kafka.bootstrapServers()), InProcessCluster.REGIONS);
+    this.topics = new TopicChanges(KafkaSettings.of(kafka.bootstrapServers()), JvmCluster.REGIONS);
     this.imageId = client.importImage(NORTH, "web", disk);
   }
 
@@ -111,8 +112,8 @@ class RestartIT {
   void theTargetsAgentIsReplaced() throws Exception {
     copyThrough(
         () -> {
-          cluster.stopAgent(SOUTH, 1);
-          cluster.startAgent(SOUTH, 1);
+          cluster.stop(Role.agent(SOUTH));
+          cluster.start(Role.agent(SOUTH));
         });
   }
 
@@ -120,8 +121,8 @@ class RestartIT {
   void theSourcesAgentIsReplaced() throws Exception {
     copyThrough(
         () -> {
-          cluster.stopAgent(NORTH, 1);
-          cluster.startAgent(NORTH, 1);
+          cluster.stop(Role.agent(NORTH));
+          cluster.start(Role.agent(NORTH));
         });
   }
 
@@ -148,8 +149,8 @@ class RestartIT {
   }
 
   private void replaceCoordinator() throws IOException, InterruptedException, TimeoutException {
-    cluster.stopCoordinator();
-    cluster.startCoordinator();
+    cluster.stop(Role.COORDINATOR);
+    cluster.start(Role.COORDINATOR);
   }
 
   /** An upgrade: the new one first, then away with the old one; the coordinator at the end. */
@@ -158,17 +159,17 @@ class RestartIT {
     copyThrough(
         () -> {
           for (String region : List.of(NORTH, SOUTH)) {
-            cluster.startAgent(region, 3, Duration.ofSeconds(20));
+            cluster.startAgent(Role.agent(region, 3), Duration.ofSeconds(20));
             Awaitility.await()
                 .atMost(ClusterClient.TIMEOUT)
                 .until(() -> cluster.isReady(region, 3));
-            cluster.stopAgent(region, 1);
+            cluster.stop(Role.agent(region));
           }
           replaceCoordinator();
         });
     for (String region : List.of(NORTH, SOUTH)) {
-      cluster.startAgent(region, 1);
-      cluster.stopAgent(region, 3);
+      cluster.start(Role.agent(region));
+      cluster.stop(Role.agent(region, 3));
     }
     awaitReady();
   }
@@ -188,8 +189,8 @@ class RestartIT {
             replace(password, "new\n");
           }
         });
-    cluster.stopAgent(SOUTH, 1);
-    cluster.startAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
+    cluster.start(Role.agent(SOUTH));
     awaitReady();
   }
 
@@ -248,8 +249,8 @@ class RestartIT {
               Topics.COPY_REQUESTS,
               Topics.NONCES);
           // It learns the keys of tickets from the new topic.
-          cluster.stopAgent(NORTH, 1);
-          cluster.startAgent(NORTH, 1);
+          cluster.stop(Role.agent(NORTH));
+          cluster.start(Role.agent(NORTH));
         });
     awaitReady();
   }
@@ -289,7 +290,7 @@ class RestartIT {
   /** Kafka, not Sealift, says who takes what: it may give the whole of a copy to one. */
   @Test
   void twoAgentsOfARegionShareCopies() throws Exception {
-    cluster.startAgent(SOUTH, 2);
+    cluster.start(Role.agent(SOUTH, 2));
     try {
       double before = segments(1);
       int copies = 0;
@@ -302,7 +303,7 @@ class RestartIT {
       assertThat(segments(2)).isPositive();
       assertThat(segments(1) - before + segments(2)).isEqualTo(copies * DISK.segments());
     } finally {
-      cluster.stopAgent(SOUTH, 2);
+      cluster.stop(Role.agent(SOUTH, 2));
     }
   }
 

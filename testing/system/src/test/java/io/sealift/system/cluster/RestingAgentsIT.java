@@ -6,6 +6,8 @@ import io.sealift.client.RestFailure;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.operations.doctor.RecentLog;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +32,7 @@ class RestingAgentsIT {
 
   @Test
   void eachAsksForTasksAFewTimesASecondAndOtherAgentsHearItRarely() throws Exception {
-    try (InProcessCluster cluster = InProcessCluster.start(work)) {
+    try (JvmCluster cluster = JvmCluster.open(work)) {
       assertThat(cluster.client().get("/v1/images").path("images")).isEmpty();
       long before = fetches();
       long start = System.nanoTime();
@@ -42,7 +44,7 @@ class RestingAgentsIT {
       assertThat((fetches() - before) / seconds / TAKERS).as("a second, by each").isLessThan(5);
 
       // Otherwise, a thousand agents would send each other 500,000 messages a second.
-      RegionId region = new RegionId(InProcessCluster.NORTH);
+      RegionId region = new RegionId(JvmCluster.NORTH);
       Awaitility.await("registrations")
           .atMost(Duration.ofMinutes(1))
           .until(() -> records(cluster, Topics.agents(region)) >= 5);
@@ -55,18 +57,18 @@ class RestingAgentsIT {
   void anAgentWithoutWorkRestsAndACopyWakesIt() throws Exception {
     long before = takers();
     Path disk = new TestDisk(5, 1, 2).write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
-      cluster.stopAgent(InProcessCluster.SOUTH, 1);
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
+      cluster.stop(Role.agent(JvmCluster.SOUTH));
       cluster.restAfter = Duration.ofSeconds(20);
-      cluster.startAgent(InProcessCluster.SOUTH, 1);
+      cluster.start(Role.agent(JvmCluster.SOUTH));
       ClusterClient client = cluster.client();
-      String image = client.importImage(InProcessCluster.NORTH, "web", disk);
+      String image = client.importImage(JvmCluster.NORTH, "web", disk);
 
       awaitSouth(cluster, true);
       awaitTakers(before + TAKERS - 1);
 
       RecentLog.OF_PROCESS.add("at rest with token=PLANTED");
-      String logs = "/v1/regions/" + InProcessCluster.SOUTH + "/logs";
+      String logs = "/v1/regions/" + JvmCluster.SOUTH + "/logs";
       client.post(logs);
       assertThat(
               Awaitility.await("the log of a resting agent")
@@ -78,20 +80,19 @@ class RestingAgentsIT {
           .contains("at rest with", "packet-size")
           .doesNotContain("PLANTED", "FAILED");
 
-      String job =
-          client.submit(ClusterClient.copy(image, InProcessCluster.NORTH, InProcessCluster.SOUTH));
+      String job = client.submit(ClusterClient.copy(image, JvmCluster.NORTH, JvmCluster.SOUTH));
       awaitSouth(cluster, false);
 
       client.awaitSucceeded(job);
-      String copy = client.imageOf(job, InProcessCluster.SOUTH);
-      assertThat(client.exportImage(copy, InProcessCluster.SOUTH, work.resolve("copy.raw")))
+      String copy = client.imageOf(job, JvmCluster.SOUTH);
+      assertThat(client.exportImage(copy, JvmCluster.SOUTH, work.resolve("copy.raw")))
           .hasSameBinaryContentAs(disk);
     }
   }
 
   /** Waits until the last registration of the south says this. */
-  private static void awaitSouth(InProcessCluster cluster, boolean isResting) {
-    String topic = Topics.agents(new RegionId(InProcessCluster.SOUTH));
+  private static void awaitSouth(JvmCluster cluster, boolean isResting) {
+    String topic = Topics.agents(new RegionId(JvmCluster.SOUTH));
     Awaitility.await(isResting ? "a rest" : "a wake-up")
         .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
@@ -101,7 +102,7 @@ class RestingAgentsIT {
                 !all.isEmpty() && all.get(all.size() - 1).path("resting").asBoolean() == isResting);
   }
 
-  private static int records(InProcessCluster cluster, String topic) {
+  private static int records(JvmCluster cluster, String topic) {
     return cluster.records(topic).keysWritten("").size();
   }
 
@@ -113,11 +114,11 @@ class RestingAgentsIT {
   void noneKeepsAskingABrokerThatIsAway() throws Exception {
     long before = takers();
     ClearKafka kafka = new ClearKafka(work.resolve("kafka"));
-    try (InProcessCluster cluster = InProcessCluster.startOn(kafka, work)) {
+    try (JvmCluster cluster = JvmCluster.with().kafka(kafka).open(work)) {
       awaitTakers(before + TAKERS);
       // A group that Kafka has not made ready when it stops is ready half a minute later. And who
       // asks as soon as a new cluster serves is known to it.
-      assertThat(cluster.client().createKey(InProcessCluster.NORTH)).isNotEmpty();
+      assertThat(cluster.client().createKey(JvmCluster.NORTH)).isNotEmpty();
 
       kafka.stop();
 
@@ -129,11 +130,11 @@ class RestingAgentsIT {
   }
 
   /** Has an agent do a task. */
-  private static void awaitKey(InProcessCluster cluster) {
+  private static void awaitKey(JvmCluster cluster) {
     Awaitility.await("a key")
         .atMost(ClusterClient.TIMEOUT)
         .ignoreException(RestFailure.class)
-        .until(() -> !cluster.client().createKey(InProcessCluster.NORTH).isEmpty());
+        .until(() -> !cluster.client().createKey(JvmCluster.NORTH).isEmpty());
   }
 
   private static void awaitTakers(long count) {

@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A metrics page, read by name and tags. */
-record Scrape(List<String> lines) {
-  Scrape {
+public record Scrape(List<String> lines) {
+  public Scrape {
     lines = List.copyOf(lines);
   }
 
-  static Scrape of(String page) {
+  public static Scrape of(String page) {
     return new Scrape(page.lines().filter(line -> !line.startsWith("#")).toList());
   }
 

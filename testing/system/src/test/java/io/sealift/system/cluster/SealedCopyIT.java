@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +24,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.cipher.BlockHash;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -61,7 +62,7 @@ class SealedCopyIT {
   private final Path work;
   private final Path disk;
   private final FileAppender<ILoggingEvent> log;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
   private final String jobId;
@@ -70,7 +71,7 @@ class SealedCopyIT {
     this.work = work;
     this.disk = DISK.write(work.resolve("disk.raw"));
     this.log = logInto(work.resolve("cluster").resolve("logs").resolve("all.log"));
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     this.imageId = client.importImage(NORTH, "web", disk);
     ObjectNode request = ClusterClient.copy(imageId, NORTH, SOUTH);

@@ -1,14 +1,16 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.ClusterClient.object;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sealift.client.nbd.NbdClient;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
@@ -38,14 +40,14 @@ class ServeIT {
   private final Path work;
   private final Path socket;
   private final Path disk;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient owner;
   private final SealiftProcess server;
 
   ServeIT(@TempDir Path work) throws Exception {
     this.work = work;
     disk = DISK.write(work.resolve("disk.raw"));
-    cluster = InProcessCluster.start(work.resolve("cluster"));
+    cluster = JvmCluster.open(work.resolve("cluster"));
     owner = cluster.client().as(cluster.client().createAccount("shop", "OPERATOR"));
     socket = work.resolve("nbd");
     server = serve(pullKey(SOUTH), socket);
@@ -190,7 +192,7 @@ class ServeIT {
 
     owner.post("/v1/jobs/%s/limit".formatted(job), object().put("maxBytesPerSecond", 1 << 30));
     owner.awaitSucceeded(job);
-    cluster.stopAgent(WEST, 1);
+    cluster.stop(Role.agent(WEST));
     assertThat(read(copy, TestDisk.SEGMENT_BYTES)).isEqualTo(page(TestDisk.SEGMENT_BYTES));
   }
 
@@ -198,14 +200,14 @@ class ServeIT {
   void readsWaitForAnAgentThatReturnsAtAnotherAddress() throws Exception {
     String image = owner.importImage(SOUTH, "outage", disk);
     awaitRead(image, 0);
-    cluster.stopAgent(SOUTH, 1);
-    cluster.stopCoordinator();
+    cluster.stop(Role.agent(SOUTH));
+    cluster.stop(Role.COORDINATOR);
 
     FutureTask<byte[]> waiting = new FutureTask<>(() -> read(image, TestDisk.SEGMENT_BYTES));
     new Thread(waiting, "waiting-read").start();
     until(() -> server.err().contains("outage:1: reads wait"));
-    cluster.startCoordinator();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.COORDINATOR);
+    cluster.start(Role.agent(SOUTH));
 
     assertThat(waiting)
         .succeedsWithin(ClusterClient.TIMEOUT)
@@ -221,13 +223,13 @@ class ServeIT {
     SegmentFile.harmLastBlock(cluster.files(SOUTH, owner.snapshotOf(job, SOUTH)).firstSegment());
     long damaged = 3L * TestDisk.BLOCK_BYTES;
 
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     try (SocketChannel channel = connect(socket)) {
       NbdClient vm = NbdClient.open(channel, image + "/0");
       assertThatIOException().isThrownBy(() -> read(vm, damaged));
       assertThat(read(image, TestDisk.SEGMENT_BYTES)).isEqualTo(page(own, TestDisk.SEGMENT_BYTES));
     } finally {
-      cluster.startAgent(NORTH, 1);
+      cluster.start(Role.agent(NORTH));
     }
 
     assertThat(awaitRead(image, damaged)).isEqualTo(page(own, damaged));

@@ -1,6 +1,7 @@
 package io.sealift.system.cluster;
 
 import io.sealift.security.signature.AccessKey;
+import io.sealift.system.harness.JvmCluster;
 import java.net.URI;
 import java.nio.file.Path;
 
@@ -10,12 +11,12 @@ import java.nio.file.Path;
  * which is an administrator. It cannot stop a role.
  */
 public final class SharedCluster {
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final SecuredKafka kafka;
   private final String account;
   private final ClusterClient client;
 
-  SharedCluster(InProcessCluster cluster, SecuredKafka kafka, String account) {
+  SharedCluster(JvmCluster cluster, SecuredKafka kafka, String account) {
     this.cluster = cluster;
     this.kafka = kafka;
     this.account = account;

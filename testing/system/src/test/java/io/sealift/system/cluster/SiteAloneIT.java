@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.BranchHost.assertFails;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,8 @@ import io.sealift.client.nbd.NbdClient;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.security.signature.AccessKey;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Terminal;
 import io.sealift.testing.RequiresPrograms;
@@ -47,7 +49,7 @@ class SiteAloneIT {
 
   private final Path work;
   private final Branch branch;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient administrator;
   private final ClusterClient owner;
   private final Path first;
@@ -134,7 +136,7 @@ class SiteAloneIT {
 
     assertThat(branch.bytesOfHosts()).as("only the logins").isPositive().isEqualTo(before);
     assertThat(
-            AuditRecords.of(cluster.audit(InProcessCluster.agentName(SOUTH, 1)))
+            AuditRecords.of(cluster.audit(Role.agent(SOUTH).name()))
                 .where(written -> written.at("/who/accessKeyId").asText().equals(host.key().id())))
         .allMatch(written -> written.at("/who/account").asText().equals("shop"))
         .extracting(written -> written.at("/what/action").asText())
@@ -216,7 +218,7 @@ class SiteAloneIT {
   private void loseTheHeadOffice() {
     if (hasHeadOffice) {
       branch.cutLink();
-      cluster.stopCoordinator();
+      cluster.stop(Role.COORDINATOR);
       hasHeadOffice = false;
     }
   }
@@ -277,7 +279,7 @@ class SiteAloneIT {
   @Test
   @Order(9)
   void theHeadOfficeNamesASiteThatHasNotAppliedAWithdrawal() throws Exception {
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
 
     for (Terminal.Ended withdrawal :
         List.of(

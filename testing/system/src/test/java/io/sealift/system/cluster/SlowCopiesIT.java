@@ -1,13 +1,14 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
+import io.sealift.system.harness.JvmCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ class SlowCopiesIT {
   @Test
   void slowCopiesDoNotStopOtherCopiesIntoTheirRegion(@TempDir Path work) throws Exception {
     Path disk = new TestDisk(11, 1, 64).write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       ClusterClient client = cluster.client();
       List<String> slow = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
@@ -48,7 +49,7 @@ class SlowCopiesIT {
   }
 
   /** While only the three slow attempts run, reports of all types together are that rare. */
-  private static void assertOneReportForAllAttempts(InProcessCluster cluster) {
+  private static void assertOneReportForAllAttempts(JvmCluster cluster) {
     RegionId region = new RegionId(SOUTH);
     Awaitility.await("a report of all attempts")
         .atMost(ClusterClient.TIMEOUT)
@@ -67,22 +68,22 @@ class SlowCopiesIT {
   }
 
   /** An agent sends both every two seconds, however many attempts it runs. */
-  private static void assertOneLivenessMessageForEachRegistration(InProcessCluster cluster) {
+  private static void assertOneLivenessMessageForEachRegistration(JvmCluster cluster) {
     RegionId region = new RegionId(SOUTH);
     Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> liveness(cluster, region) >= 6);
     int messages = liveness(cluster, region);
     assertThat(messages).isLessThanOrEqualTo(registrations(cluster, region) + 1);
   }
 
-  private static int registrations(InProcessCluster cluster, RegionId region) {
+  private static int registrations(JvmCluster cluster, RegionId region) {
     return cluster.records(Topics.agents(region)).keysWritten("").size();
   }
 
-  private static List<JsonNode> reports(InProcessCluster cluster, RegionId region) {
+  private static List<JsonNode> reports(JvmCluster cluster, RegionId region) {
     return cluster.records(Topics.reports(region)).json();
   }
 
-  private static int liveness(InProcessCluster cluster, RegionId region) {
+  private static int liveness(JvmCluster cluster, RegionId region) {
     return cluster
         .records(Topics.reports(region))
         .json(report -> report.path("type").asText().equals("attempts-running"))

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The files of one snapshot in a region's store. */
-record SnapshotFiles(Path directory) {
+public record SnapshotFiles(Path directory) {
   /** What makes a file the same file: no rewrite goes unnoticed. */
   record Identity(Object inode, long size, String modified) {}
 

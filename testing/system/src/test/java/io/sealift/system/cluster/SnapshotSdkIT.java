@@ -1,9 +1,9 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.EcsUser.assertRefused;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +19,8 @@ import com.aliyun.ecs20140526.models.ImportImageRequest;
 import com.aliyun.tea.TeaException;
 import com.aliyuncs.exceptions.ClientException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.awaitility.Awaitility;
@@ -34,7 +36,7 @@ class SnapshotSdkIT {
 
   private final Path work;
   private final Path disk;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient rest;
   private final EcsClients clients;
   private final Client ecs;
@@ -43,7 +45,7 @@ class SnapshotSdkIT {
 
   SnapshotSdkIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.disk = DISK.write(work.resolve("web.raw"));
     this.rest = cluster.client();
     this.clients = new EcsClients(cluster.client());
@@ -191,8 +193,8 @@ class SnapshotSdkIT {
 
     String stackId = ros.call("CreateStack", stack).path("StackId").asText();
     assertThat(ros.refusal("CreateStack", stack)).isEqualTo("StackExists");
-    cluster.stopCoordinator();
-    cluster.startCoordinator();
+    cluster.stop(Role.COORDINATOR);
+    cluster.start(Role.COORDINATOR);
     JsonNode done =
         Awaitility.await()
             .atMost(ClusterClient.TIMEOUT)

@@ -1,9 +1,11 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.log.ExpectedErrors;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -26,16 +28,15 @@ class StallIT {
   @Test
   void aCopyThatHangsInItsOlderVersionSaysWhyAndEndsWithoutIt() throws Exception {
     Path disk = new TestDisk(17, 4, 4).write(work.resolve("disk.raw"));
-    try (InProcessCluster cluster =
-        InProcessCluster.startWithOlderVersions(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.with().olderVersions().open(work.resolve("cluster"))) {
       ClusterClient client = cluster.client();
       String source = client.importImage(NORTH, "web", disk);
       String older = client.submit(ClusterClient.copy(source, NORTH, SOUTH));
       client.awaitSucceeded(older);
       String olderImage = client.imageOf(older, SOUTH);
-      cluster.stopAgent(SOUTH, 1);
+      cluster.stop(Role.agent(SOUTH));
       cluster.stallTimeout = Duration.ofSeconds(5);
-      cluster.startAgent(SOUTH, 1, Duration.ZERO);
+      cluster.start(Role.agent(SOUTH));
       // Each of the agent's slots will hang.
       SnapshotFiles files = cluster.files(SOUTH, client.snapshotOf(older, SOUTH));
       List<Path> segments =
@@ -67,7 +68,7 @@ class StallIT {
     }
   }
 
-  private static double stuck(InProcessCluster cluster) throws Exception {
+  private static double stuck(JvmCluster cluster) throws Exception {
     return cluster.metrics(SOUTH, 1).value("sealift_attempts_stuck");
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class StatusIT {
 
   @Test
   void aStuckRuleFailsStatusUntilItsRemedyIsRunAndAMissingBackupOnlyWarns() throws Exception {
-    try (InProcessCluster cluster = InProcessCluster.start(work.resolve("cluster"))) {
+    try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       Terminal user = new Terminal(work, cluster.client().environment());
       importWeb(user, 1);
       user.here("key", "create", "prod", "--region", "south");

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The broker of a test, how each role reaches it, and with which certificates roles serve. */
-interface TestKafka extends AutoCloseable {
+public interface TestKafka extends AutoCloseable {
   /** Where it is reached. */
   String bootstrapServers();
 

@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +17,8 @@ import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.RecordSignature;
 import io.sealift.system.cluster.LogLines.Line;
 import io.sealift.system.cluster.SignedCaller.Answer;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -44,14 +46,14 @@ class TraceIT {
 
   private final Traces traces = new Traces();
   private final LogLines log = new LogLines();
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final SignedCaller caller;
   private final String imageId;
   private final String keyId;
 
   TraceIT(@TempDir Path work) throws Exception {
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     this.caller = new SignedCaller(cluster.client());
     this.imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
@@ -109,11 +111,7 @@ class TraceIT {
         .filteredOn(report -> report.key().equals(jobId))
         .hasSizeGreaterThan(3)
         .allSatisfy(report -> assertThat(traceOf(report)).isEqualTo(traceId));
-    for (String role :
-        List.of(
-            "coordinator",
-            InProcessCluster.agentName(NORTH, 1),
-            InProcessCluster.agentName(SOUTH, 1))) {
+    for (String role : List.of("coordinator", Role.agent(NORTH).name(), Role.agent(SOUTH).name())) {
       assertThat(audits(role, jobId))
           .as(role)
           .isNotEmpty()
@@ -228,9 +226,9 @@ class TraceIT {
     String jobId = accepted.json().path("jobId").asText();
     Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> tasks(jobId).size() > 1);
 
-    cluster.stopCoordinator();
+    cluster.stop(Role.COORDINATOR);
     int before = tasks(jobId).size();
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
 
     client.awaitSucceeded(jobId);
     assertThat(tasks(jobId)).hasSizeGreaterThan(before);
@@ -248,7 +246,7 @@ class TraceIT {
             .asText();
     assertThat(traceId).matches("[0-9a-f]{32}");
     assertThat(
-            AuditRecords.of(cluster.audit(InProcessCluster.agentName(SOUTH, 1)))
+            AuditRecords.of(cluster.audit(Role.agent(SOUTH).name()))
                 .where(use -> use.at("/what/traceId").asText().equals(traceId)))
         .isNotEmpty()
         .allSatisfy(use -> assertThat(use.at("/what/purpose").asText()).isEqualTo("key-check"));

@@ -1,12 +1,13 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
 import static io.sealift.system.cluster.SparseDisk.BLOCK;
 import static io.sealift.system.cluster.SparseDisk.PAGE;
 import static io.sealift.system.cluster.SparseDisk.SEGMENT;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class TransferContractIT {
   private static final double COMPRESSED = 0.4;
 
   private final Path work;
-  private final RelayedCluster relayed;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final Terminal terminal;
   private final Map<String, String> intactImages = new HashMap<>();
@@ -77,14 +78,14 @@ class TransferContractIT {
 
   TransferContractIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.relayed = new RelayedCluster(work.resolve("cluster"));
-    this.client = relayed.cluster().client();
-    this.terminal = relayed.terminal(work);
+    this.cluster = JvmCluster.with().olderVersions().relays().open(work.resolve("cluster"));
+    this.client = cluster.client();
+    this.terminal = cluster.terminal(work);
   }
 
   @AfterAll
   void stop() {
-    relayed.close();
+    cluster.close();
   }
 
   /** Seven segments have no equal block. The equal data comes after them. */
@@ -209,9 +210,9 @@ class TransferContractIT {
   }
 
   private Sent measured(LongSupplier transfer) {
-    long before = relayed.blockPort().bytes();
+    long before = cluster.relays().blockPort().bytes();
     long reported = transfer.getAsLong();
-    return new Sent(relayed.blockPort().bytes() - before, reported);
+    return new Sent(cluster.relays().blockPort().bytes() - before, reported);
   }
 
   /** A command that creates an image of this name, with the older version in that region. */
@@ -249,7 +250,7 @@ class TransferContractIT {
 
   private void damageFirstBlock(String region, String image) throws IOException {
     String snapshot = client.get("/v1/images/" + image).at("/disks/0/snapshotId").asText();
-    SegmentFile.harmFirstBlock(relayed.cluster().files(region, snapshot).firstSegment());
+    SegmentFile.harmFirstBlock(cluster.files(region, snapshot).firstSegment());
   }
 
   /** Each image has another name, so that it has no other older version than the given one. */

@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,8 @@ import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TrustedAuthorities;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Workplace;
@@ -46,12 +48,12 @@ class TransportSecurityIT {
 
   private final Path work;
   private final SecuredKafka kafka;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
 
   TransportSecurityIT(@TempDir Path work) throws Exception {
     this.work = work;
     this.kafka = new SecuredKafka(work.resolve("secured"), "north,south,west");
-    this.cluster = InProcessCluster.startOn(kafka, work.resolve("cluster"));
+    this.cluster = JvmCluster.with().kafka(kafka).open(work.resolve("cluster"));
   }
 
   @AfterAll
@@ -205,8 +207,8 @@ class TransportSecurityIT {
 
     kafka.initCertificates("--rotate", "broker-1," + SOUTH_AGENT);
     reloadBroker();
-    cluster.startAgent(SOUTH, 2);
-    cluster.stopAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH, 2));
+    cluster.stop(Role.agent(SOUTH));
 
     assertThat(client.job(job).path("state").asText()).isEqualTo("RUNNING");
     client.post(

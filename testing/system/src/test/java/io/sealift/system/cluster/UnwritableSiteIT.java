@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +32,7 @@ class UnwritableSiteIT {
   @TempDir private Path work;
   private final Deque<Runnable> cleanUp = new ArrayDeque<>();
   private Path mount;
-  private InProcessCluster cluster;
+  private JvmCluster cluster;
   private ClusterClient client;
   private Path disk;
   private String key;
@@ -44,7 +46,7 @@ class UnwritableSiteIT {
         Shell.exitCode("mount", "-t", "tmpfs", "-o", "size=1g", "none", mount.toString()) == 0,
         "a read-only disk needs the right to mount a file system");
     cleanUp.push(() -> Shell.run("umount", "-l", mount.toString()));
-    cluster = InProcessCluster.start(work.resolve("cluster"));
+    cluster = JvmCluster.open(work.resolve("cluster"));
     cleanUp.push(cluster::close);
     client = cluster.client();
     disk = Files.writeString(work.resolve("disk.raw"), "data".repeat(1 << 18));
@@ -72,10 +74,10 @@ class UnwritableSiteIT {
     awaitOnlyProblem("the disk of its store is full");
     assertServes("without-bytes");
 
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     remount("size=1g");
     assertThat(Shell.exitCode("sh", "-c", "cd $0 && touch $(seq 500)", filler.toString())).isOne();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
     awaitOnlyProblem("the disk of its store is full");
     assertServes("without-inodes");
 
@@ -86,9 +88,9 @@ class UnwritableSiteIT {
   private void readOnly() throws Exception {
     ClusterClient host = client.withPullKey("administrator", SOUTH);
     client.awaitSites();
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     remount("ro");
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
 
     awaitOnlyProblem("the disk of its store is read-only");
     assertServes("read-only");

@@ -1,11 +1,13 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.log.ExpectedErrors;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
@@ -29,7 +31,7 @@ class VaultRegionIT {
   @TempDir private Path work;
   private VaultServer vault;
   private S3Server s3;
-  private InProcessCluster cluster;
+  private JvmCluster cluster;
   private ClusterClient client;
   private Terminal terminal;
 
@@ -38,7 +40,10 @@ class VaultRegionIT {
     vault = VaultServer.start(work.resolve("vault"));
     s3 = S3Server.seaweed(work.resolve("s3"));
     cluster =
-        InProcessCluster.startInBuckets(work.resolve("cluster"), Map.of(NORTH, s3.bucket(NORTH)));
+        JvmCluster.with()
+            .olderVersions()
+            .buckets(Map.of(NORTH, s3.bucket(NORTH)))
+            .open(work.resolve("cluster"));
     client = cluster.client();
     terminal = new Terminal(work, client.environment());
   }
@@ -70,19 +75,19 @@ class VaultRegionIT {
   }
 
   private void switchVaultOn() throws Exception {
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     cluster.keys.put(NORTH, vault.keys(NORTH, cluster.keyRing(NORTH)));
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
     assertThat(cluster.keyRing(NORTH).toFile().list()).containsExactly("lock");
 
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     cluster.keys.remove(NORTH);
-    assertThatThrownBy(() -> cluster.startAgent(NORTH, 1))
+    assertThatThrownBy(() -> cluster.start(Role.agent(NORTH)))
         .rootCause()
         .hasMessageContaining("keys.vault settings");
 
     cluster.keys.put(NORTH, vault.keys(NORTH, work.resolve("unused")));
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
   }
 
   private void startAnAgentAndACopyWhileVaultIsSealed(String image) throws Exception {
@@ -90,7 +95,7 @@ class VaultRegionIT {
     FutureTask<Boolean> second =
         new FutureTask<>(
             () -> {
-              cluster.startAgent(NORTH, 2);
+              cluster.start(Role.agent(NORTH, 2));
               return true;
             });
     new Thread(second).start();

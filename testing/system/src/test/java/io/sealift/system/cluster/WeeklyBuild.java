@@ -1,10 +1,11 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Two versions of a name. A rule brings them from the north to the south and the west. */
-record WeeklyBuild(InProcessCluster cluster, Path work, String name) {
+record WeeklyBuild(JvmCluster cluster, Path work, String name) {
   /** Each of them changes in the second version. */
   static final int SEGMENTS = 2;
 

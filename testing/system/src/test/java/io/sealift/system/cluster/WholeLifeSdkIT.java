@@ -1,8 +1,8 @@
 package io.sealift.system.cluster;
 
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.aliyun.ecs20140526.Client;
@@ -17,6 +17,8 @@ import com.aliyun.ecs20140526.models.TagResourcesRequest;
 import com.aliyun.ecs20140526.models.TagResourcesRequest.TagResourcesRequestTag;
 import com.aliyun.kms20160120.models.CreateKeyRequest;
 import com.aliyuncs.ecs.model.v20140526.DescribeImagesResponse.Image;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +40,7 @@ class WholeLifeSdkIT {
   private static final TestDisk DISK = new TestDisk(13, 1, 2);
 
   private final Path work;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient rest;
   private final EcsClients clients;
   private final Client ecs;
@@ -47,7 +49,7 @@ class WholeLifeSdkIT {
 
   WholeLifeSdkIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.rest = cluster.client();
     this.clients = new EcsClients(cluster.client());
     this.ecs = clients.ecs();
@@ -155,12 +157,12 @@ class WholeLifeSdkIT {
   }
 
   private void cancelAnother() throws Exception {
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     String other = user.copy(user.copyTo(SOUTH, "life_other"));
     assertThat(user.find(SOUTH, other)).hasSize(1);
     ecs.cancelCopyImage(CopyErrors.cancel(SOUTH, other));
     assertThat(user.find(SOUTH, other)).isEmpty();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
   }
 
   /** Deletes an image and its snapshot, which outlives it. */
@@ -186,11 +188,11 @@ class WholeLifeSdkIT {
     assertThat(done.getTags().get(0).getTagValue()).isEqualTo("web");
     String sealedDisk = sealedDone.getDiskDeviceMappings().get(0).getSnapshotId();
     assertThat(user.snapshot(WEST, sealedDisk).getKMSKeyId()).isEqualTo(key);
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     String other = older.copy(NORTH, image, SOUTH, "old_other", Optional.empty());
     older.cancel(SOUTH, other);
     assertThat(older.find(SOUTH, other)).isEmpty();
-    cluster.startAgent(SOUTH, 1);
+    cluster.start(Role.agent(SOUTH));
     older.share(SOUTH, plain, List.of("old-friends"), List.of());
     assertThat(Files.mismatch(disk, rest.exportImage(plain, SOUTH, work.resolve(plain + ".raw"))))
         .isEqualTo(-1);

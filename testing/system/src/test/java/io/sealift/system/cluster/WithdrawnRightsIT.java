@@ -1,7 +1,7 @@
 package io.sealift.system.cluster;
 
 import static io.sealift.system.cluster.ClusterClient.object;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.broker.FreePort;
 import io.sealift.system.fault.WallClocks;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,16 +60,16 @@ public final class ClusterRecorder {
     try (KeptCluster cluster = new KeptCluster(RECORDED_AT)) {
       setUp(cluster);
       publish(cluster);
-      cluster.run(HOST, "disk create web:2 --region south --output ./vm.qcow2");
+      cluster.runAs(HOST, "disk create web:2 --region south --output ./vm.qcow2");
       Files.writeString(
           cluster.file("vm.passphrase"),
-          cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
+          cluster.runAs(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
       // The rest is large, and only QEMU reads it.
       Shell.run("truncate", "--size=4096", cluster.file("vm.qcow2").toString());
       JsonNode backup = cluster.await(ADMINISTRATOR, "backup create");
       Files.copy(
           Path.of(backup.requiredAt("/machines/0/file").asText()), cluster.file("north.backup"));
-      cluster.stop();
+      cluster.stop(Role.agent("south"), Role.agent("north"), Role.COORDINATOR, Role.KAFKA);
     }
   }
 
@@ -80,10 +81,10 @@ public final class ClusterRecorder {
                 .formatted(FreePort.any(), FreePort.any());
     Files.writeString(
         cluster.file("recovery.key"),
-        cluster.run(ADMINISTRATOR, init + agentOptions()).required("recoveryKey").asText());
-    cluster.startHeadOffice();
+        cluster.runAs(ADMINISTRATOR, init + agentOptions()).required("recoveryKey").asText());
+    cluster.start(Role.headOffice());
     cluster.joinBranch(agentOptions());
-    cluster.launchBranch();
+    cluster.launch(Role.agent("south"));
   }
 
   /** An agent on the loopback address announces no other address of this machine. */
@@ -99,18 +100,18 @@ public final class ClusterRecorder {
     for (int version = 1; version <= 2; version++) {
       cluster.writeDisk(version);
       String disk = "./web-%d.raw".formatted(version);
-      cluster.run(
+      cluster.runAs(
           ADMINISTRATOR, "image import " + disk + " --name web --region north --sign ./publisher");
       Files.writeString(
           cluster.file("web-%d.digest".formatted(version)),
-          cluster.run(HOST, "image digest " + disk).required("digest").asText());
+          cluster.runAs(HOST, "image digest " + disk).required("digest").asText());
       if (version == 1) {
         cluster.await(ADMINISTRATOR, "key create prod --region south");
         cluster.await(ADMINISTRATOR, "image replicate web --to south=prod --keep 5");
       }
       cluster.assertExports(HOST, version, "--region south --trust ./publisher.pub");
     }
-    cluster.run(ADMINISTRATOR, "key rotate prod --region south");
+    cluster.runAs(ADMINISTRATOR, "key rotate prod --region south");
     Files.delete(key);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.broker.FreePort;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.ProcessCluster;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -13,9 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A head office, a branch and their users in one directory. Confined to the test's thread. */
-final class KeptCluster implements AutoCloseable {
+final class KeptCluster extends ProcessCluster {
   /** The directory that the settings of every recording name. */
   static final Path RECORDED_AT = Path.of("/tmp/sealift-recording");
 
@@ -38,13 +37,9 @@ final class KeptCluster implements AutoCloseable {
   private static final Pattern PORT = Pattern.compile("(?m)^[a-z.-]+port = ([1-9]\\d+)$");
   private static final Pattern NUMBER = Pattern.compile("(?<=[:_ ])\\d{5}(?!\\d)");
 
-  private final Path root;
-  private final Path logs;
-  private final Deque<SealiftProcess> running = new ArrayDeque<>();
-
   KeptCluster(Path root) throws IOException {
-    this.root = root;
-    logs = Files.createTempDirectory(Path.of("target"), "kept-cluster-");
+    super(
+        root, Files.createTempDirectory(Path.of("target"), "kept-cluster-"), SealiftProcess.READY);
   }
 
   /** Changes only the directory and the ports, and only in settings and logins. */
@@ -77,17 +72,26 @@ final class KeptCluster implements AutoCloseable {
   }
 
   Path file(String name) {
-    return root.resolve(name);
+    return directory.resolve(name);
+  }
+
+  @Override
+  public Map<String, String> environment() {
+    return login(ADMINISTRATOR);
+  }
+
+  private Map<String, String> login(String user) {
+    return Map.of("XDG_CONFIG_HOME", file("logins/" + user).toString());
   }
 
   /** Runs a command that must succeed. A word that begins with {@code ./} names a {@link #file}. */
-  JsonNode run(String user, String line) {
+  JsonNode runAs(String user, String line) {
     return attempt(user, line, "").json();
   }
 
   /** Repeats a command until it succeeds. */
   JsonNode await(String user, String line) {
-    return Awaitility.await(line + "; the logs are in " + logs)
+    return Awaitility.await(line + "; the logs are in " + outputs)
         .atMost(Duration.ofMinutes(3))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
@@ -97,7 +101,7 @@ final class KeptCluster implements AutoCloseable {
 
   Terminal.Ended attempt(String user, String line, String input) {
     return Terminal.runHere(
-        Map.of("XDG_CONFIG_HOME", file("logins/" + user).toString()),
+        login(user),
         input,
         Stream.of((line + " --json").split(" "))
             .map(word -> word.startsWith("./") ? file(word.substring(2)).toString() : word)
@@ -106,26 +110,7 @@ final class KeptCluster implements AutoCloseable {
 
   void joinBranch(String options) {
     String line = await(ADMINISTRATOR, "region add south").required("command").asText();
-    run(HOST, line.replaceFirst("^sealift ", "") + " --dir ./south" + options);
-  }
-
-  void startHeadOffice() {
-    Stream.of("kafka", "coordinator", "region-agent")
-        .map(role -> launch("north", role))
-        .toList()
-        .forEach(process -> process.awaitLine(SealiftProcess.READY));
-  }
-
-  /** Returns at once. The next command waits for the agent. */
-  void launchBranch() {
-    launch("south", "region-agent");
-  }
-
-  private SealiftProcess launch(String machine, String role) {
-    String settings = file(machine + "/" + role + ".properties").toString();
-    running.push(
-        SealiftProcess.start(logs, Map.of(), List.of(role, "--json", "--config", settings)));
-    return running.getFirst();
+    runAs(HOST, line.replaceFirst("^sealift ", "") + " --dir ./south" + options);
   }
 
   /** Writes a disk of which a few sectors differ in each version. */
@@ -141,20 +126,5 @@ final class KeptCluster implements AutoCloseable {
     await(user, "image export web:%d -o ./export.raw %s".formatted(version, options));
     assertThat(file("export.raw")).hasSameBinaryContentAs(file("web-%d.raw".formatted(version)));
     assertThat(file("export.raw").toFile().delete()).isTrue();
-  }
-
-  /** Stops the processes as systemd does, the broker last. */
-  void stop() {
-    while (!running.isEmpty()) {
-      try (SealiftProcess process = running.pop()) {
-        process.signal("TERM");
-        process.awaitExit();
-      }
-    }
-  }
-
-  @Override
-  public void close() {
-    running.forEach(SealiftProcess::close);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.security.tls.Expiry;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,22 +36,22 @@ class KeptClusterIT {
             .isBefore(Instant.now());
       }
       // Without the head office, only the stored view and the saved login can make this work.
-      cluster.launchBranch();
+      cluster.launch(Role.agent("south"));
       assertBranchServes(cluster);
-      cluster.stop();
+      cluster.stop(Role.agent("south"));
 
-      cluster.run(ADMINISTRATOR, "server init --host 127.0.0.1 --dir ./north");
-      cluster.startHeadOffice();
+      cluster.runAs(ADMINISTRATOR, "server init --host 127.0.0.1 --dir ./north");
+      cluster.start(Role.headOffice());
       assertHeadOfficeServes(cluster);
       assertNextVersionReachesTheBranch(cluster, 3);
       assertThat(
               cluster
-                  .run(ADMINISTRATOR, "image verify web:1 --region south")
+                  .runAs(ADMINISTRATOR, "image verify web:1 --region south")
                   .required("verified")
                   .asBoolean())
           .isTrue();
       cluster.await(ADMINISTRATOR, "backup create");
-      cluster.run(ADMINISTRATOR, "backup check --recovery-key ./recovery.key");
+      cluster.runAs(ADMINISTRATOR, "backup check --recovery-key ./recovery.key");
     }
   }
 
@@ -72,10 +73,10 @@ class KeptClusterIT {
         Files.move(dead.resolve(name), cluster.file("north/" + name));
       }
 
-      cluster.run(
+      cluster.runAs(
           ADMINISTRATOR, "restore ./north.backup --recovery-key ./recovery.key --dir ./north");
-      cluster.startHeadOffice();
-      String url = cluster.run(ADMINISTRATOR, "context list").findValue("endpoint").asText();
+      cluster.start(Role.headOffice());
+      String url = cluster.runAs(ADMINISTRATOR, "context list").findValue("endpoint").asText();
       String key = Files.readString(cluster.file("north/coordinator/administrator.env"));
       cluster
           .attempt(ADMINISTRATOR, "login " + url + " --ca ./north/tls/coordinator/ca.pem", key)
@@ -94,7 +95,8 @@ class KeptClusterIT {
       String digest = Files.readString(cluster.file("web-%d.digest".formatted(version)));
       for (String line :
           List.of("image digest ./web-" + version + ".raw", "image show -r north web:" + version)) {
-        assertThat(cluster.run(ADMINISTRATOR, line).required("digest").asText()).isEqualTo(digest);
+        assertThat(cluster.runAs(ADMINISTRATOR, line).required("digest").asText())
+            .isEqualTo(digest);
       }
     }
   }
@@ -103,20 +105,20 @@ class KeptClusterIT {
     cluster.assertExports(HOST, 1, "--region south" + SIGNED);
     cluster.assertExports(HOST, 2, "--region south" + SIGNED);
     assertThat(cluster.file("vm.passphrase"))
-        .hasContent(cluster.run(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
+        .hasContent(cluster.runAs(HOST, "disk key ./vm.qcow2").required("passphrase").asText());
   }
 
   private static void assertNextVersionReachesTheBranch(KeptCluster cluster, int version)
       throws IOException {
     cluster.joinBranch("");
-    cluster.launchBranch();
+    cluster.launch(Role.agent("south"));
     cluster.writeDisk(version);
     cluster.await(
         ADMINISTRATOR, "image import ./web-%d.raw --name web --region north".formatted(version));
     cluster.assertExports(HOST, version, "--region south");
     assertThat(
             cluster
-                .run(ADMINISTRATOR, "image show web:%d --region south".formatted(version))
+                .runAs(ADMINISTRATOR, "image show web:%d --region south".formatted(version))
                 .required("keyName")
                 .asText())
         .isEqualTo("prod");

@@ -1,12 +1,13 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.InProcessCluster;
 import io.sealift.system.cluster.TestDisk;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -18,22 +19,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Jobs that ended long ago. */
 @InBrowser
 class ArchiveConsoleIT {
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final String jobId;
 
   @RegisterExtension final ConsoleUsers users;
 
   ArchiveConsoleIT(@TempDir Path work) throws Exception {
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.users = new ConsoleUsers(cluster::endpoint);
     ClusterClient client = cluster.client();
     String image =
         client.importImage(NORTH, "web", new TestDisk(5, 1, 1).write(work.resolve("disk.raw")));
     this.jobId = client.submit(ClusterClient.copy(image, NORTH, SOUTH));
     client.awaitSucceeded(jobId);
-    cluster.stopCoordinator();
+    cluster.stop(Role.COORDINATOR);
     cluster.archiveAfter(Duration.ofSeconds(1));
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
         .until(() -> client.get("/v1/jobs").path("total").asInt() == 0);

@@ -1,9 +1,9 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
-import static io.sealift.system.cluster.InProcessCluster.WEST;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,8 +12,9 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.InProcessCluster;
 import io.sealift.system.cluster.TestDisk;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ class CopyConsoleIT {
   private static final String HOSTILE = "<img-src=x-onerror=window.hacked=1>";
 
   private final Path work;
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final String imageId;
   private int copies;
@@ -43,7 +44,7 @@ class CopyConsoleIT {
 
   CopyConsoleIT(@TempDir Path work) throws Exception {
     this.work = work;
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     this.users = new ConsoleUsers(cluster::endpoint);
     this.imageId = client.importImage(NORTH, "web", DISK.write(work.resolve("disk.raw")));
@@ -192,9 +193,9 @@ class CopyConsoleIT {
     assertThat(user.row(SOUTH)).containsText("Paused", user.inTime());
     user.button("Resume").click();
     assertThat(user.row(SOUTH)).containsText("Creating", user.inTime());
-    cluster.stopCoordinator();
+    cluster.stop(Role.COORDINATOR);
     assertThat(user.page().locator(".line")).containsText("Connection lost", user.inTime());
-    cluster.startCoordinator();
+    cluster.start(Role.COORDINATOR);
     assertThat(user.page().locator(".line")).containsText("Live", user.inTime());
     user.button("Cancel copy").click();
     user.confirm();
@@ -222,13 +223,13 @@ class CopyConsoleIT {
 
   @Test
   void aCopyWhoseSourceIsAwaySaysSoAndGoesOnWhenItIsBack() throws Exception {
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     String jobId = submit(ClusterClient.copy(imageId, NORTH, WEST));
     ConsoleUser user = user().open("#/jobs/" + jobId).signedIn(cluster.administratorKey());
     assertThat(user.row(WEST)).containsText("can reach an agent of the source", user.inTime());
     user.examine("job-waiting");
 
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
 
     assertThat(user.row(WEST)).containsText("Available", user.inTime());
     assertThat(user.row(WEST)).not().containsText("can reach an agent of the source");

@@ -1,38 +1,35 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.InProcessCluster;
+import io.sealift.system.cluster.OnSharedCluster;
+import io.sealift.system.cluster.SharedCluster;
 import io.sealift.system.cluster.TestDisk;
+import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.Workplace;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console shows the command that imports a disk. */
 @InBrowser
+@OnSharedCluster
 class ImportConsoleIT {
   private final Path work;
-  private final InProcessCluster cluster;
+  private final SharedCluster cluster;
   @RegisterExtension final ConsoleUsers users;
 
-  ImportConsoleIT(@TempDir Path work) throws Exception {
+  ImportConsoleIT(SharedCluster cluster, @TempDir Path work) {
     this.work = work;
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = cluster;
     this.users = new ConsoleUsers(cluster::endpoint);
-  }
-
-  @AfterAll
-  void stop() {
-    cluster.close();
   }
 
   @Test
@@ -40,15 +37,15 @@ class ImportConsoleIT {
     ClusterClient client = cluster.client();
     String imageId =
         client.importImage(NORTH, "ruled", new TestDisk(32, 1, 2).write(work.resolve("ruled.raw")));
-    String keyId = client.createKey(InProcessCluster.WEST);
+    String keyId = client.createKey(JvmCluster.WEST);
     ObjectNode rule = ClusterClient.object().put("name", "ruled");
-    rule.putArray("targets").addObject().put("region", InProcessCluster.WEST).put("keyId", keyId);
+    rule.putArray("targets").addObject().put("region", JvmCluster.WEST).put("keyId", keyId);
     client.post("/v1/names/replicate", rule);
     ConsoleUser user =
         users.come().open("#/images/" + imageId).signedIn(cluster.administratorKey());
 
     user.button("Copy").click();
-    user.tick(InProcessCluster.SOUTH, InProcessCluster.WEST);
+    user.tick(JvmCluster.SOUTH, JvmCluster.WEST);
     assertThat(user.page().locator("#target-south option:checked")).hasText("Default key");
     assertThat(user.page().locator("#target-west option:checked")).hasText(keyId);
     user.examine("copy-ruled");

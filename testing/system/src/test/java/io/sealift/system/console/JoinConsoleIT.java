@@ -3,7 +3,8 @@ package io.sealift.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.system.process.JoinedSites;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +33,7 @@ class JoinConsoleIT {
 
   @Test
   void theShownCommandJoinsAMachineAndCertificatesWithoutARenewalAreNamed() throws Exception {
-    sites.start(JoinedSites.SERVER, "kafka", "coordinator", "region-agent");
+    sites.start(Role.headOffice());
     ConsoleUser user = users.come().open("#/regions").signedIn(sites.login().accessKey());
     user.button("Add region").click();
     user.page().fill("#join-region", "south");
@@ -41,14 +42,12 @@ class JoinConsoleIT {
     user.page().getByText("Waiting for the machine").waitFor();
     user.examine("join-command");
 
-    sites
-        .terminal()
-        .here(
-            sites.on(
-                "south",
-                user.page().locator("dialog .command").last().textContent()
-                    + " --set agent.advertised-block-port=1"));
-    sites.start("south", "region-agent");
+    sites.run(
+        sites.on(
+            "south",
+            user.page().locator("dialog .command").last().textContent()
+                + " --set agent.advertised-block-port=1"));
+    sites.start(Role.agent("south"));
     user.page().getByText("The machine has joined").waitFor();
     assertThat(sites.terminal().runHere("status").out()).doesNotContain("certificate");
 
@@ -82,8 +81,7 @@ class JoinConsoleIT {
     user.page().getByText("north (hub)").waitFor();
     user.examine("region-links");
 
-    JsonNode south =
-        sites.terminal().here("region", "set", "south", "--during", "sun=off").at("/regions/0");
+    JsonNode south = sites.run("region", "set", "south", "--during", "sun=off").at("/regions/0");
     assertThat(south.path("via").asText()).isEqualTo("north");
     assertThat(south.path("maxOfflineSeconds").asLong()).isEqualTo(5400);
     assertThat(south.at("/calendar/maxBytesPerSecond").asLong()).isEqualTo(20 << 20);

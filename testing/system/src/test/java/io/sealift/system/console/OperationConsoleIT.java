@@ -1,14 +1,15 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.InProcessCluster;
 import io.sealift.system.cluster.TestDisk;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -21,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Work that waits: operations without an agent, and a rule's cancelled copy. */
 @InBrowser
 class OperationConsoleIT {
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final String imageId;
   @RegisterExtension final ConsoleUsers users;
 
   OperationConsoleIT(@TempDir Path work) throws Exception {
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.users = new ConsoleUsers(cluster::endpoint);
     this.imageId =
         cluster
@@ -43,7 +44,7 @@ class OperationConsoleIT {
   void aCancelledVerificationStaysCancelledWhenTheAgentReturns() throws Exception {
     ClusterClient client = cluster.client();
     String verify = "/v1/images/%s/verify".formatted(imageId);
-    cluster.stopAgent(NORTH, 1);
+    cluster.stop(Role.agent(NORTH));
     String id = client.post(verify).path("operationId").asText();
     ConsoleUser user = users.come().open("#/overview").signedIn(cluster.administratorKey());
     assertThat(user.row(id)).containsText("Verify web:1");
@@ -53,7 +54,7 @@ class OperationConsoleIT {
     user.button("Cancel operation").click();
 
     assertThat(user.row(id)).hasCount(0);
-    cluster.startAgent(NORTH, 1);
+    cluster.start(Role.agent(NORTH));
     assertThat(client.awaitOperation(client.post(verify)).path("state").asText())
         .isEqualTo("SUCCEEDED");
     assertThat(client.get("/v1/operations/" + id).path("state").asText()).isEqualTo("CANCELLED");

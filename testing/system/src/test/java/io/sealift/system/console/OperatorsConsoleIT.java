@@ -1,8 +1,8 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,8 +13,9 @@ import com.microsoft.playwright.options.AriaRole;
 import io.sealift.client.ClientSettings;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.cluster.ClusterClient;
-import io.sealift.system.cluster.InProcessCluster;
 import io.sealift.system.cluster.TestDisk;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import java.nio.file.Path;
@@ -32,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class OperatorsConsoleIT {
   private static final String HOSTILE = "<b>key</b><img src=x onerror=window.hacked=1>";
 
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final ClusterClient client;
   private final Path disk;
 
   @RegisterExtension final ConsoleUsers users;
 
   OperatorsConsoleIT(@TempDir Path work) throws Exception {
-    this.cluster = InProcessCluster.start(work.resolve("cluster"));
+    this.cluster = JvmCluster.open(work.resolve("cluster"));
     this.client = cluster.client();
     this.users = new ConsoleUsers(cluster::endpoint);
     this.disk = new TestDisk(23, 2, 2).write(work.resolve("disk.raw"));
@@ -170,14 +171,14 @@ class OperatorsConsoleIT {
     assertThat(user.row(SOUTH)).containsText("Online");
     assertThat(user.row(SOUTH)).containsText("free");
 
-    cluster.stopAgent(SOUTH, 1);
+    cluster.stop(Role.agent(SOUTH));
     try {
       assertThat(user.page().locator("main")).containsText("south is offline", user.inTime());
       user.page().reload();
       assertThat(user.page().locator(".trouble")).hasAttribute("title", "Needs attention: south");
       user.examine("region-gone");
     } finally {
-      cluster.startAgent(SOUTH, 1);
+      cluster.start(Role.agent(SOUTH));
     }
 
     assertThat(user.row(SOUTH)).containsText("Online", user.inTime());

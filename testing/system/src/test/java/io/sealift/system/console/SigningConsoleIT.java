@@ -1,8 +1,8 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.security.publisher.PublisherKey;

@@ -1,15 +1,16 @@
 package io.sealift.system.console;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
-import static io.sealift.system.cluster.InProcessCluster.NORTH;
-import static io.sealift.system.cluster.InProcessCluster.SOUTH;
+import static io.sealift.system.harness.JvmCluster.NORTH;
+import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.system.cluster.InProcessCluster;
+import io.sealift.system.harness.JvmCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.SealiftProcess;
@@ -29,19 +30,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** "Use this image": the copied commands run in a shell. The image's page then lists its hosts. */
 @InBrowser
 class UseConsoleIT {
-  private final InProcessCluster cluster;
+  private final JvmCluster cluster;
   private final Path disk;
   private final Terminal owner;
   private final String web;
   @RegisterExtension final ConsoleUsers users;
 
   UseConsoleIT(@TempDir Path work) throws Exception {
-    cluster = InProcessCluster.start(work.resolve("cluster"));
+    cluster = JvmCluster.open(work.resolve("cluster"));
     users = new ConsoleUsers(cluster::endpoint);
     owner = new Terminal(work, cluster.client().environment());
     disk = DiskImages.write(work.resolve("web.raw"), 3, 7);
     web = cluster.client().importImage(NORTH, "web", disk);
-    cluster.stopAgent(SOUTH, 1); // So the copy never ends.
+    cluster.stop(Role.agent(SOUTH)); // So the copy never ends.
     owner.here("image", "copy", "web", "--to", SOUTH);
   }
 

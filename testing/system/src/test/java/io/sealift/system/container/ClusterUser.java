@@ -9,16 +9,13 @@ import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.process.DiskImages;
-import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -46,10 +43,7 @@ final class ClusterUser {
 
   /** Runs a command, which must end well, and gives the JSON that it prints. */
   JsonNode json(String... arguments) {
-    List<String> line = new ArrayList<>(Arrays.asList(arguments));
-    line.add("--json");
-    Docker.Ended ended = cluster.sealift(coordinator, line.toArray(String[]::new));
-    return new Terminal.Ended(ended.exitCode(), ended.out(), ended.err()).json();
+    return cluster.runAt(coordinator, arguments);
   }
 
   /** Imports a disk of the cluster's files, and gives the image's id. */

@@ -2,6 +2,7 @@ package io.sealift.system.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.ComposeCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

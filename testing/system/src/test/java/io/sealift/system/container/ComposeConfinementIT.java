@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.ComposeCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

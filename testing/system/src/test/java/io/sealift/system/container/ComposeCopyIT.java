@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.observability.ObservabilityFiles;
 import io.sealift.system.process.DiskImages;
 import java.io.IOException;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.FailureCode;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.ComposeCluster;
+import io.sealift.system.harness.Docker;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,8 +50,7 @@ class ComposeFaultsIT {
     copy.meets("its region is cut off", () -> cutOff(copy.user()));
     copy.meets("the coordinator is killed", () -> docker.call("kill", cluster.activeCoordinator()));
     cluster.activeCoordinator();
-    copy.meets(
-        "a broker is killed", () -> docker.call("kill", cluster.containers("kafka-2").get(0)));
+    copy.meets("a broker is killed", () -> cluster.kill(Role.KAFKA.withNumber(2)));
     copy.meets("its source is cut off", () -> cutSource(copy));
     copy.meets("an agent is killed", () -> docker.call("kill", busyAgent(copy.user())));
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.Hashes;
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.process.DiskImages;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,7 +88,7 @@ class ComposeGuideIT {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), 12, 41);
     cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
 
-    Docker.Ended ended = cluster.shell(directory, printedCommands());
+    Terminal.Ended ended = cluster.shell(directory, printedCommands());
 
     Path exported = directory.resolve("files/web.raw");
     DiskImages.assertSame(exported, disk);

@@ -3,6 +3,7 @@ package io.sealift.system.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.log.ExpectedErrors;
 import java.time.Duration;
 import org.awaitility.Awaitility;

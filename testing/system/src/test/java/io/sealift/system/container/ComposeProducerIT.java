@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.security.authority.LoginString;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Shell;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -64,7 +66,7 @@ class ComposeProducerIT {
                 "https://127.0.0.1:1", client.createAccount("caller", "OPERATOR"), List.of())
             .text();
 
-    Docker.Ended ended =
+    Terminal.Ended ended =
         cluster.shell(
             directory,
             "for login in %s ''; do if SEALIFT_LOGIN=$login ./sealift compose account list; then exit 1; fi; done"

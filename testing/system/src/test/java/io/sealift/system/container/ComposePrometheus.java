@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.ComposeCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -16,11 +17,11 @@ import java.time.Duration;
 import java.util.stream.StreamSupport;
 
 /** Asks the Prometheus of the cluster. */
-record ComposePrometheus(ComposeCluster cluster) {
+public record ComposePrometheus(ComposeCluster cluster) {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   /** Whether the query has a result with a number. */
-  boolean answers(String query) {
+  public boolean answers(String query) {
     try {
       String encoded = URLEncoder.encode(query, StandardCharsets.UTF_8);
       JsonNode series = ask("query?query=" + encoded).path("data").path("result");
@@ -31,7 +32,7 @@ record ComposePrometheus(ComposeCluster cluster) {
     }
   }
 
-  JsonNode ask(String what) throws IOException {
+  public JsonNode ask(String what) throws IOException {
     URI prometheus = cluster.published("http", "prometheus", 9090);
     HttpRequest request =
         HttpRequest.newBuilder(prometheus.resolve("/api/v1/" + what))

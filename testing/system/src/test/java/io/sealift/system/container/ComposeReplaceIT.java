@@ -2,6 +2,7 @@ package io.sealift.system.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.ComposeCluster;
 import io.sealift.system.process.DiskImages;
 import java.nio.file.Path;
 import java.util.List;

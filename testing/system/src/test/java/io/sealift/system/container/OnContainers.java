@@ -1,5 +1,7 @@
 package io.sealift.system.container;
 
+import io.sealift.system.harness.ComposeCluster;
+import io.sealift.system.harness.Docker;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -48,7 +50,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
           .getRoot()
           .getStore(NAMESPACE)
           .getOrComputeIfAbsent(
-              ComposeCluster.class, type -> ComposeCluster.start(), ComposeCluster.class);
+              ComposeCluster.class, type -> ComposeCluster.open(), ComposeCluster.class);
     }
 
     @Override

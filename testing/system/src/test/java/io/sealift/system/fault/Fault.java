@@ -3,6 +3,7 @@ package io.sealift.system.fault;
 import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.model.FailureCode;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ enum Fault {
   KILLED_PROCESS(Need.NOTHING) {
     @Override
     Repair inject(FaultyCluster cluster, SplittableRandom random) {
-      String process = cluster.anyProcess(random);
+      Role process = cluster.anyProcess(random);
       cluster.kill(process);
       return () -> cluster.startAgain(process);
     }
@@ -28,7 +29,7 @@ enum Fault {
   FROZEN_PROCESS(Need.NOTHING) {
     @Override
     Repair inject(FaultyCluster cluster, SplittableRandom random) {
-      String process = cluster.anyProcess(random);
+      Role process = cluster.anyProcess(random);
       cluster.signal(process, "STOP");
       return () -> cluster.signal(process, "CONT");
     }
@@ -50,7 +51,7 @@ enum Fault {
   WRONG_CLOCK(Need.OWN_CLOCK) {
     @Override
     Repair inject(FaultyCluster cluster, SplittableRandom random) {
-      String process = cluster.anyProcess(random);
+      Role process = cluster.anyProcess(random);
       Duration step =
           any(List.of(Duration.ofSeconds(10), Duration.ofHours(1), Duration.ofDays(1)), random);
       cluster.setClock(process, random.nextBoolean() ? step : step.negated());

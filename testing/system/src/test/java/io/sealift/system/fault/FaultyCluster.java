@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.runtime.file.Directories;
 import io.sealift.system.cluster.FileTree;
-import io.sealift.system.process.ClusterLayout;
+import io.sealift.system.harness.ProcessCluster;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.SeparateRoles;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -34,10 +37,13 @@ import org.awaitility.Awaitility;
  * is started again, as a service manager does it. Safe for use by many threads.
  */
 final class FaultyCluster implements AutoCloseable {
+  static final List<String> REGIONS = List.of("a", "b");
+
   private static final Duration START = Duration.ofMinutes(3);
   private static final String ADVICE = "start the agent again";
 
-  private final ClusterLayout layout;
+  private final ProcessCluster cluster;
+  private final List<Role> roles = new ArrayList<>();
   private final Optional<RegionServers> servers;
   private final SmallDisk disk;
   private final Path directory;
@@ -47,9 +53,8 @@ final class FaultyCluster implements AutoCloseable {
   private final Clients clients = new Clients();
   private final KnownImages images = new KnownImages();
   private final AtomicInteger restores = new AtomicInteger();
-  private final Map<String, SealiftProcess> processes = new TreeMap<>();
-  private final Map<String, String> lastWords = new HashMap<>();
-  private final Set<String> held = new HashSet<>();
+  private final Map<Role, String> lastWords = new HashMap<>();
+  private final Set<Role> held = new HashSet<>();
   private final Thread end = new Thread(this::end, "end of the cluster");
   private volatile String recoveryKey = "";
   private boolean powered = true;
@@ -63,18 +68,21 @@ final class FaultyCluster implements AutoCloseable {
     directory = disk.root().resolve("cluster");
     outputs = Files.createDirectories(work.resolve("outputs"));
     clocks = new WallClocks(outputs);
-    List<String> agents =
-        List.of("a-1", "b-1", "b-2", "b-3").subList(0, servers.isPresent() ? 4 : 3);
-    layout =
-        plan.separateRoles() || servers.isPresent()
-            ? ClusterLayout.separateRoles(directory, outputs, agents)
-            : ClusterLayout.oneProcess(directory, outputs);
+    List<Role> agents =
+        List.of(Role.agent("a"), Role.agent("b"), Role.agent("b", 2), Role.agent("b", 3))
+            .subList(0, servers.isPresent() ? 4 : 3);
+    if (plan.separateRoles() || servers.isPresent()) {
+      cluster = new SeparateRoles(directory, outputs, agents);
+      roles.addAll(List.of(Role.KAFKA, Role.COORDINATOR, Role.COORDINATOR.withNumber(2)));
+      roles.addAll(agents);
+    } else {
+      cluster = new TrialCluster(directory, outputs, String.join(",", REGIONS), List.of());
+      roles.add(Role.ALL);
+    }
     if (servers.isPresent()) {
-      for (String name : agents.subList(1, agents.size())) {
-        servers
-            .get()
-            .configure(
-                outputs.resolve(name + ".properties"), directory.resolve("agents").resolve(name));
+      for (Role agent : agents.subList(1, agents.size())) {
+        Path settings = outputs.resolve(agent.name() + ".properties");
+        servers.get().configure(settings, directory.resolve("agents").resolve(agent.name()));
       }
     }
     // A power cut must not undo what an operator prepared.
@@ -124,12 +132,12 @@ final class FaultyCluster implements AutoCloseable {
 
   /** Kills Kafka and the coordinators, and leaves an empty Kafka. Separate agents continue. */
   synchronized void loseKafka() throws IOException {
-    processes.keySet().stream().filter(name -> !name.matches("[ab]-\\d")).forEach(this::kill);
-    Path server = isTrial() ? store(ClusterLayout.REGIONS.get(0)).resolveSibling("") : directory;
+    cluster.processes().keySet().stream().filter(role -> !role.isAgent()).forEach(this::kill);
+    Path server = isTrial() ? store(REGIONS.get(0)).resolveSibling("") : directory;
     Directories.delete(server.resolve("kafka"));
-    if (processes.containsKey("kafka")) {
-      startAgain("kafka");
-      String unused = process("kafka").awaitLine("ready ");
+    if (!isTrial()) {
+      startAgain(Role.KAFKA);
+      String unused = cluster.process(Role.KAFKA).awaitLine("ready ");
     }
   }
 
@@ -141,7 +149,7 @@ final class FaultyCluster implements AutoCloseable {
       start();
     }
     awaitReady();
-    clientEnvironment = layout.client();
+    clientEnvironment = readLogin();
   }
 
   /** How often the cluster has gone back to a backup. */
@@ -156,31 +164,28 @@ final class FaultyCluster implements AutoCloseable {
 
   /** Starts every process that should run and does not. */
   synchronized void start() {
-    layout
-        .starts()
-        .forEach(
-            (name, launch) -> {
-              SealiftProcess process = processes.get(name);
-              if (powered && !held.contains(name) && (process == null || !process.isAlive())) {
-                processes.put(name, launch.apply(clocks.environment(name)));
-              }
-            });
+    for (Role role : roles) {
+      SealiftProcess process = cluster.processes().get(role);
+      if (powered && !held.contains(role) && (process == null || !process.isAlive())) {
+        cluster.launch(role, clocks.environment(role.name()));
+      }
+    }
   }
 
   /** Restarts processes that ended by themselves. They must have given a reason. */
   synchronized void supervise() {
-    processes.forEach(
-        (name, process) -> {
-          if (powered && !held.contains(name) && !process.isAlive()) {
-            String reason = process.err().strip();
-            if (!reason.equals(lastWords.put(name, reason))) {
-              log.note("%s has ended: %s".formatted(name, reason));
-            }
-            if (reason.isEmpty()) {
-              log.problem(name + " ended without a word on its standard error");
-            }
-          }
-        });
+    for (Role role : cluster.processes().keySet()) {
+      SealiftProcess process = cluster.process(role);
+      if (powered && !held.contains(role) && !process.isAlive()) {
+        String reason = process.err().strip();
+        if (!reason.equals(lastWords.put(role, reason))) {
+          log.note("%s has ended: %s".formatted(role.name(), reason));
+        }
+        if (reason.isEmpty()) {
+          log.problem(role.name() + " ended without a word on its standard error");
+        }
+      }
+    }
     start();
   }
 
@@ -191,13 +196,17 @@ final class FaultyCluster implements AutoCloseable {
         .until(this::isReady);
     log.note("every process is ready");
     if (clientEnvironment.isEmpty()) {
-      clientEnvironment = layout.client();
+      clientEnvironment = readLogin();
       recoveryKey = isTrial() ? outputOfTrial() : terminal().here("backup", "new-key").toString();
     }
   }
 
+  private Map<String, String> readLogin() {
+    return isTrial() ? Shell.variables(directory.resolve("client.env")) : cluster.environment();
+  }
+
   private synchronized String outputOfTrial() {
-    return process("cluster").out();
+    return cluster.process(Role.ALL).out();
   }
 
   /** A text with the key. The cluster has it from its first start, so faults also meet backups. */
@@ -207,28 +216,28 @@ final class FaultyCluster implements AutoCloseable {
 
   /** Restarts processes that ask for it, as an operator does after the repair of a store. */
   synchronized void followAdvice() {
-    processes.forEach(
-        (name, process) -> {
-          if (process.isAlive() && process.err().contains(ADVICE)) {
-            log.note("%s asks for a restart: %s".formatted(name, process.err().strip()));
-            process.signal("TERM");
-            int unused = process.awaitExit();
-          }
-        });
+    for (Role role : cluster.processes().keySet()) {
+      SealiftProcess process = cluster.process(role);
+      if (process.isAlive() && process.err().contains(ADVICE)) {
+        log.note("%s asks for a restart: %s".formatted(role.name(), process.err().strip()));
+        process.signal("TERM");
+        int unused = process.awaitExit();
+      }
+    }
     start();
   }
 
   private synchronized boolean isReady() {
     followAdvice();
-    return processes.values().stream()
+    return cluster.processes().values().stream()
         .allMatch(
             process ->
                 process.isAlive()
                     && (process.hasLine("ready ") || process.hasLine(SealiftProcess.READY)));
   }
 
-  String anyProcess(SplittableRandom random) {
-    return Fault.any(List.copyOf(new TreeMap<>(layout.starts()).keySet()), random);
+  Role anyProcess(SplittableRandom random) {
+    return Fault.any(roles.stream().sorted(Comparator.comparing(Role::name)).toList(), random);
   }
 
   Path store(String region) {
@@ -248,46 +257,42 @@ final class FaultyCluster implements AutoCloseable {
   }
 
   private boolean isTrial() {
-    return !layout.starts().containsKey("kafka");
+    return roles.contains(Role.ALL);
   }
 
   Path anyStore(SplittableRandom random) {
-    Path store = store(Fault.any(ClusterLayout.REGIONS, random));
+    Path store = store(Fault.any(REGIONS, random));
     log.fault("it is " + directory.relativize(store));
     return store;
   }
 
   /** {@code kill -9} of a process that stays away until it is started again. */
-  synchronized void kill(String name) {
-    log.fault("kill " + name);
-    held.add(name);
-    process(name).kill();
+  synchronized void kill(Role role) {
+    log.fault("kill " + role.name());
+    held.add(role);
+    cluster.kill(role);
   }
 
-  synchronized void startAgain(String name) {
-    held.remove(name);
+  synchronized void startAgain(Role role) {
+    held.remove(role);
     start();
   }
 
-  synchronized void signal(String name, String signal) {
-    log.fault("%s %s".formatted(signal, name));
-    process(name).signal(signal);
+  synchronized void signal(Role role, String signal) {
+    log.fault("%s %s".formatted(signal, role.name()));
+    cluster.process(role).signal(signal);
   }
 
-  private SealiftProcess process(String name) {
-    return java.util.Objects.requireNonNull(processes.get(name), name);
-  }
-
-  void setClock(String name, Duration ahead) {
-    log.fault("the clock of %s is %s ahead".formatted(name, ahead));
-    clocks.set(name, ahead);
+  void setClock(Role role, Duration ahead) {
+    log.fault("the clock of %s is %s ahead".formatted(role.name(), ahead));
+    clocks.set(role.name(), ahead);
   }
 
   /** All processes end with the power. */
   synchronized void cutPower() {
     powered = false;
     disk.cutPower();
-    processes.values().forEach(SealiftProcess::kill);
+    cluster.processes().values().forEach(SealiftProcess::kill);
   }
 
   synchronized void restorePower() throws IOException {
@@ -345,21 +350,22 @@ final class FaultyCluster implements AutoCloseable {
   /** Tells all processes to stop, which they must do in order and soon. */
   synchronized void stop() {
     powered = false;
-    Map<String, SealiftProcess> roles = new TreeMap<>(processes);
     // The others need the broker for an orderly stop.
-    roles.remove("kafka");
-    roles.values().forEach(process -> process.signal("TERM"));
-    roles.forEach(
-        (name, process) ->
-            assertThat(process.awaitExit()).as("%s: %s", name, process.err()).isZero());
+    List<SealiftProcess> others =
+        cluster.processes().keySet().stream()
+            .filter(role -> !role.equals(Role.KAFKA))
+            .map(cluster::process)
+            .toList();
+    others.forEach(process -> process.signal("TERM"));
+    others.forEach(one -> assertThat(one.awaitExit()).as("%s: %s", one, one.err()).isZero());
   }
 
   /** Writes the stacks of all threads beside the outputs of the processes. */
   synchronized void writeStacks() throws IOException {
-    for (Map.Entry<String, SealiftProcess> entry : processes.entrySet()) {
+    for (Map.Entry<Role, SealiftProcess> entry : cluster.processes().entrySet()) {
       if (entry.getValue().isAlive()) {
         Files.writeString(
-            outputs.resolve(entry.getKey() + ".stacks"), entry.getValue().stackOf(""));
+            outputs.resolve(entry.getKey().name() + ".stacks"), entry.getValue().stackOf(""));
       }
     }
   }
@@ -368,7 +374,7 @@ final class FaultyCluster implements AutoCloseable {
   private synchronized void end() {
     powered = false;
     clients.kill();
-    processes.values().forEach(SealiftProcess::close);
+    cluster.close();
     disk.close();
   }
 

@@ -3,7 +3,6 @@ package io.sealift.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -153,7 +152,7 @@ final class FinalCheck {
               assertThat(storeFiles()).isEmpty();
               assertThat(inBucket()).isEmpty();
               assertThat(
-                      ClusterLayout.REGIONS.stream()
+                      FaultyCluster.REGIONS.stream()
                           .flatMap(region -> filesUnder(cluster.store(region).resolve("spare"))))
                   .isEmpty();
             });
@@ -203,7 +202,7 @@ final class FinalCheck {
   }
 
   private List<Path> storeFiles() {
-    return ClusterLayout.REGIONS.stream()
+    return FaultyCluster.REGIONS.stream()
         .map(region -> cluster.store(region).resolve("snapshots"))
         .flatMap(FinalCheck::filesUnder)
         .toList();

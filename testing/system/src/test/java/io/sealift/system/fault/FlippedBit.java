@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.SegmentFile;
-import io.sealift.system.process.ClusterLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
 record FlippedBit(Operator operator, String image, String snapshot) implements Repair {
 
   static Repair inject(Operator operator, SplittableRandom random) throws IOException {
-    String home = Fault.any(ClusterLayout.REGIONS, random);
+    String home = Fault.any(FaultyCluster.REGIONS, random);
     String original = operator.importImage("rotting", home, random.nextLong());
     String copy =
         operator.available(operator.copy(original, home, "1GiB").at("/targets/0/imageId").asText());

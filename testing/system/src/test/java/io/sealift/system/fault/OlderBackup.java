@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.RestFailure;
-import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import java.util.SplittableRandom;
 record OlderBackup(Operator operator, String deleted, SavedBackup backup) implements Repair {
 
   static Repair inject(Operator operator, SplittableRandom random) throws IOException {
-    String home = Fault.any(ClusterLayout.REGIONS, random);
+    String home = Fault.any(FaultyCluster.REGIONS, random);
     String source = operator.importImage("moved", home, random.nextLong());
     String snapshot = operator.get("/v1/images/" + source).at("/disks/0/snapshotId").asText();
     JsonNode job = operator.copy(source, home, "64KiB");

@@ -7,7 +7,6 @@ import io.sealift.agent.kms.local.KeyRingCopy;
 import io.sealift.agent.kms.local.KeyRingPlace;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.runtime.file.AtomicFile;
-import io.sealift.system.process.ClusterLayout;
 import io.sealift.system.process.SavedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +22,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image, Sa
     implements Repair {
 
   static Repair inject(Operator operator, SplittableRandom random) throws IOException {
-    String region = Fault.any(ClusterLayout.REGIONS, random);
+    String region = Fault.any(FaultyCluster.REGIONS, random);
     KeySettings keys = operator.cluster().keyRing(region);
     Path ring = keys.directory().resolve("keys.sealed");
     String key = operator.insist("key", "create", "--region", region).path("keyId").asText();

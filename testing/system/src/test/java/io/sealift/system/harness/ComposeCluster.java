@@ -1,12 +1,15 @@
-package io.sealift.system.container;
+package io.sealift.system.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.security.signature.AccessKey;
+import io.sealift.system.container.ComposePrometheus;
 import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.QuickStart;
+import io.sealift.system.process.Shell;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
@@ -26,9 +30,9 @@ import org.awaitility.Awaitility;
  * own, started and removed by {@code deploy/compose/cluster}; all other changes are made by {@link
  * Docker}, as an operator does it. What its containers say is left in {@code target/compose.log}.
  */
-final class ComposeCluster implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofMinutes(4);
-  static final List<String> REGIONS = List.of("north", "south", "west");
+public final class ComposeCluster implements Cluster {
+  public static final Duration TIMEOUT = Duration.ofMinutes(4);
+  public static final List<String> REGIONS = List.of("north", "south", "west");
 
   private static final Path FILE = Path.of("../../deploy/compose/compose.yaml");
   private static final Path LOG = Path.of("target/compose.log");
@@ -74,13 +78,13 @@ final class ComposeCluster implements AutoCloseable {
                 "0"));
     // Brokers advertise their ports, so Docker cannot choose these.
     for (int broker = 1; broker <= 3; broker++) {
-      environment.put("SEALIFT_KAFKA_PORT_" + broker, freePort());
+      environment.put("SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Shell.freePort()));
     }
     this.docker = new Docker(environment);
   }
 
   /** Builds the images, starts everything, and returns when every health check is content. */
-  static ComposeCluster start() {
+  public static ComposeCluster open() {
     ComposeCluster cluster = new ComposeCluster();
     boolean started = false;
     try {
@@ -113,20 +117,12 @@ final class ComposeCluster implements AutoCloseable {
     }
   }
 
-  private static String freePort() {
-    try {
-      return Integer.toString(FreePort.any());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private static String absolute(Path path) {
     return path.toAbsolutePath().normalize().toString();
   }
 
   /** Everything as the file says it, and well; what runs so already is left alone. */
-  void up() {
+  public void up() {
     collectLogs();
     script("cluster", "up", "--no-build", "--remove-orphans");
     learnPorts();
@@ -138,7 +134,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** Waits until a container that was started by itself is well. */
-  void awaitHealth(String container) {
+  public void awaitHealth(String container) {
     Awaitility.await("the health of " + container)
         .atMost(TIMEOUT)
         .until(
@@ -149,7 +145,7 @@ final class ComposeCluster implements AutoCloseable {
   /**
    * Waits until a container's health check, run by hand, is content: the engine's is older news.
    */
-  void awaitCheck(String container) {
+  public void awaitCheck(String container) {
     String check =
         docker.call("inspect", "--format", "{{index .Config.Healthcheck.Test 1}}", container);
     Awaitility.await("a good check of " + container)
@@ -158,7 +154,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** Where a container's port is reached on this machine. */
-  URI published(String scheme, String service, int port) {
+  public URI published(String scheme, String service, int port) {
     return URI.create(scheme + "://" + compose("port", service, Integer.toString(port)));
   }
 
@@ -167,7 +163,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** The administrator, at a coordinator's port on this machine. */
-  ClientSettings settings(String coordinator) {
+  public ClientSettings settings(String coordinator) {
     Map<String, String> values = new HashMap<>();
     administrator()
         .lines()
@@ -191,16 +187,16 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** The directory that the command line's container sees as its own. */
-  Path files() {
+  public Path files() {
     return files;
   }
 
-  Docker docker() {
+  public Docker docker() {
     return docker;
   }
 
   /** {@code docker compose} with this cluster's file and name; must end well. */
-  String compose(String... arguments) {
+  public String compose(String... arguments) {
     return docker.call(line(arguments));
   }
 
@@ -210,8 +206,39 @@ final class ComposeCluster implements AutoCloseable {
     return line;
   }
 
-  /** Runs the command line in its container, against this coordinator. */
-  Docker.Ended sealift(String coordinator, String... arguments) {
+  @Override
+  public void start(Role... roles) {
+    Stream.of(roles).forEach(role -> compose("start", service(role)));
+    containersOf(roles).forEach(this::awaitHealth);
+    learnPorts();
+  }
+
+  @Override
+  public void stop(Role... roles) {
+    containersOf(roles).forEach(container -> docker.call("stop", container));
+  }
+
+  @Override
+  public void kill(Role... roles) {
+    containersOf(roles).forEach(container -> docker.call("kill", container));
+  }
+
+  private Stream<String> containersOf(Role... roles) {
+    return Stream.of(roles)
+        .map(role -> containers(service(role)).get(role.isAgent() ? role.number() - 1 : 0));
+  }
+
+  private static String service(Role role) {
+    return role.isAgent() ? "agent-" + role.site() : role.name();
+  }
+
+  @Override
+  public JsonNode run(String... arguments) {
+    return runAt("coordinator-1", arguments);
+  }
+
+  /** Like {@link #run}, against this coordinator. The command line has its own container. */
+  public JsonNode runAt(String coordinator, String... arguments) {
     String options = "JVM_OPTIONS=-Xmx256m -XX:+UseSerialGC " + QUICK;
     List<String> line =
         line(
@@ -224,7 +251,8 @@ final class ComposeCluster implements AutoCloseable {
             options,
             "sealift");
     line.addAll(List.of(arguments));
-    return docker.run(line);
+    line.add("--json");
+    return docker.run(line).json();
   }
 
   /** Where a coordinator's API is for containers. */
@@ -233,12 +261,12 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** The running containers of a service, by id. */
-  List<String> containers(String service) {
+  public List<String> containers(String service) {
     return compose("ps", "--quiet", "--status", "running", service).lines().sorted().toList();
   }
 
   /** The container of the coordinator that decides. */
-  String activeCoordinator() {
+  public String activeCoordinator() {
     return Awaitility.await("a coordinator that decides")
         .atMost(TIMEOUT)
         .until(
@@ -253,7 +281,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** Waits until every broker has what the others have: only then may another one leave. */
-  void awaitReplicas() {
+  public void awaitReplicas() {
     Awaitility.await("all replicas")
         .atMost(TIMEOUT)
         .until(
@@ -270,12 +298,12 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** All running containers, by id. */
-  List<String> containers() {
+  public List<String> containers() {
     return compose("ps", "--quiet", "--status", "running").lines().toList();
   }
 
   /** The name that Docker gave to a network of the file. */
-  String network(String name) {
+  public String network(String name) {
     return project + "_" + name;
   }
 
@@ -283,7 +311,7 @@ final class ComposeCluster implements AutoCloseable {
    * Makes certificates anew, with one more option than the cluster's own; users of the API learn of
    * a new authority.
    */
-  void certificates(String option) {
+  public void certificates(String option) {
     Map<String, String> environment = new HashMap<>(docker.environment());
     environment.put("SEALIFT_CERTIFICATES", option);
     new Docker(environment).call(line("run", "--rm", "-T", "init-certificates"));
@@ -295,7 +323,7 @@ final class ComposeCluster implements AutoCloseable {
    * {@code ./sealift compose} reaches this cluster, with the directories {@code files} and {@code
    * client}.
    */
-  Docker.Ended shell(Path directory, String commands) {
+  public Terminal.Ended shell(Path directory, String commands) {
     String setUp =
         """
         cd "$0"
@@ -320,14 +348,14 @@ final class ComposeCluster implements AutoCloseable {
     return succeed(line).out();
   }
 
-  private Docker.Ended succeed(List<String> line) {
-    Docker.Ended ended = docker.execute(line);
+  private Terminal.Ended succeed(List<String> line) {
+    Terminal.Ended ended = docker.execute(line);
     assertThat(ended.exitCode()).as("%s: %s%s", line, ended.out(), ended.err()).isZero();
     return ended;
   }
 
   /** Puts new containers in the place of a service's, as an operator does it. */
-  void replace(String service) {
+  public void replace(String service) {
     collectLogs();
     script("replace", service);
     // Its published port is another one.
@@ -335,7 +363,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** What tells a name's certificate for Kafka, and its key, from every other. */
-  String fingerprint(String name) {
+  public String fingerprint(String name) {
     return docker.call(
         "run",
         "--rm",
@@ -347,7 +375,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** The interface by which this machine is in a network of the file. */
-  String bridge(String name) {
+  public String bridge(String name) {
     return "br-"
         + docker.call("network", "inspect", "--format", "{{.Id}}", network(name)).substring(0, 12);
   }
@@ -361,7 +389,7 @@ final class ComposeCluster implements AutoCloseable {
   }
 
   /** Passes the logs to the check for errors. A container's log is deleted with the container. */
-  void collectLogs() {
+  public void collectLogs() {
     RoleLogs.add("compose", docker.run(line("logs", "--no-color", "--no-log-prefix")).out());
   }
 

@@ -1,9 +1,10 @@
-package io.sealift.system.container;
+package io.sealift.system.harness;
 
 import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 
+import io.sealift.system.process.Terminal.Ended;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,18 +17,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** The {@code docker} program, as an operator calls it, with what it reads from its environment. */
-record Docker(Map<String, String> environment) {
+public record Docker(Map<String, String> environment) {
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
-  Docker {
+  public Docker {
     environment = Map.copyOf(environment);
   }
 
-  /** How a command ended. */
-  record Ended(int exitCode, String out, String err) {}
-
   /** Skips the test unless a Docker Engine with Compose answers. */
-  static void requireEngine() {
+  public static void requireEngine() {
     requirePrograms("docker");
     Docker docker = new Docker(Map.of());
     assumeMachine(docker.succeeds("version"), "no Docker Engine answers here");
@@ -39,7 +37,7 @@ record Docker(Map<String, String> environment) {
   }
 
   /** Standard output of a command that must end well. */
-  String call(List<String> arguments) {
+  public String call(List<String> arguments) {
     Ended ended = run(arguments);
     if (ended.exitCode() != 0) {
       throw new AssertionError(
@@ -49,19 +47,19 @@ record Docker(Map<String, String> environment) {
     return ended.out().strip();
   }
 
-  String call(String... arguments) {
+  public String call(String... arguments) {
     return call(List.of(arguments));
   }
 
   /** Runs a command to its end, well or not. */
-  Ended run(List<String> arguments) {
+  public Ended run(List<String> arguments) {
     List<String> line = new ArrayList<>(List.of("docker"));
     line.addAll(arguments);
     return execute(line);
   }
 
   /** Runs another program that calls {@code docker}, in the same environment. */
-  Ended execute(List<String> line) {
+  public Ended execute(List<String> line) {
     try {
       Path out = Files.createTempFile("docker", ".out");
       Path err = Files.createTempFile("docker", ".err");

@@ -1,5 +1,8 @@
-package io.sealift.system.cluster;
+package io.sealift.system.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.RegionAgent;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.attempt.Reporter;
@@ -24,6 +27,14 @@ import io.sealift.protocol.message.Transfer;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.signature.AccessKey;
+import io.sealift.system.cluster.ClearKafka;
+import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.cluster.Relay;
+import io.sealift.system.cluster.Scrape;
+import io.sealift.system.cluster.SnapshotFiles;
+import io.sealift.system.cluster.TestKafka;
+import io.sealift.system.cluster.TopicRecords;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -32,6 +43,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,25 +52,25 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 /**
- * A cluster like that of {@code sealift up}: a broker, a coordinator, and agents of three regions
- * in one directory. Tests can stop and start the coordinator and each agent.
+ * The driver that runs a broker, a coordinator and the agents of three regions in the test's JVM.
+ * Only the coordinator and the agents can be stopped.
  */
-public final class InProcessCluster implements AutoCloseable {
+public final class JvmCluster implements Cluster {
   public static final String NORTH = "north";
   public static final String SOUTH = "south";
   public static final String WEST = "west";
 
   private static final String HOST = "127.0.0.1";
-  static final Set<RegionId> REGIONS =
+  public static final Set<RegionId> REGIONS =
       Set.of(new RegionId(NORTH), new RegionId(SOUTH), new RegionId(WEST));
   private static final int MAX_TARGETS = 5;
 
   private final Path directory;
-  private final int runningPerRegion;
-  private final CatalogPolicy catalog;
+  private final Options options;
   private final TestKafka kafka;
   private final Map<String, RunningAgent> agents = new ConcurrentSkipListMap<>();
   private Optional<RunningCoordinator> coordinator = Optional.empty();
+  private Optional<Relays> relays = Optional.empty();
   private int coordinatorPort;
 
   /** A part that runs, with its metrics. */
@@ -74,80 +86,104 @@ public final class InProcessCluster implements AutoCloseable {
   private Duration archiveAfter = Duration.ofDays(30);
 
   /** For agents that start from now on. */
-  Duration stallTimeout = RegionAgentSettings.Limits.DEFAULT.stallTimeout();
+  public Duration stallTimeout = RegionAgentSettings.Limits.DEFAULT.stallTimeout();
 
-  Duration restAfter = RegionAgentSettings.Limits.DEFAULT.restAfter();
+  public Duration restAfter = RegionAgentSettings.Limits.DEFAULT.restAfter();
 
   /** Whether they may start without joining the cluster, as after a power cut. */
-  boolean startsAlone;
+  public boolean startsAlone;
 
   /** The regions whose agents use a bucket from their next start on. */
-  final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
+  public final Map<String, BucketSettings> buckets = new ConcurrentHashMap<>();
 
   /** The same for other settings of keys. */
-  final Map<String, KeySettings> keys = new ConcurrentHashMap<>();
+  public final Map<String, KeySettings> keys = new ConcurrentHashMap<>();
 
   /** The same for a wrapper around their reports. */
-  final Map<String, UnaryOperator<Reporter>> reports = new ConcurrentHashMap<>();
+  public final Map<String, UnaryOperator<Reporter>> reports = new ConcurrentHashMap<>();
 
-  private InProcessCluster(
-      TestKafka kafka, Path directory, int runningPerRegion, CatalogPolicy catalog) {
-    this.kafka = kafka;
+  /** The relays through which everybody reaches the first agent of the north. */
+  public record Relays(Relay blockPort, Relay controlPort) {}
+
+  /** The differences from the default cluster. */
+  public static final class Options {
+    private Optional<TestKafka> kafka = Optional.empty();
+    private CatalogPolicy catalog = policy(2L << 40, 100_000);
+    private int runningPerRegion = MAX_TARGETS;
+    private Map<String, BucketSettings> buckets = Map.of();
+    private boolean relays;
+
+    /** Uses this broker, and closes it with the cluster. */
+    public Options kafka(TestKafka broker) {
+      kafka = Optional.of(broker);
+      return this;
+    }
+
+    /** Lets copies and imports use older versions. Replaces {@link #imageLimits}. */
+    public Options olderVersions() {
+      catalog = CatalogPolicy.DEFAULTS;
+      return this;
+    }
+
+    public Options imageLimits(long maxBytes, int maxPerAccountAndRegion) {
+      catalog = policy(maxBytes, maxPerAccountAndRegion);
+      return this;
+    }
+
+    public Options runningPerRegion(int targets) {
+      runningPerRegion = targets;
+      return this;
+    }
+
+    public Options buckets(Map<String, BucketSettings> byRegion) {
+      buckets = byRegion;
+      return this;
+    }
+
+    /** Adds {@link Relays}, which can tap, change or cut a link. */
+    public Options relays() {
+      relays = true;
+      return this;
+    }
+
+    public JvmCluster open(Path directory) throws IOException {
+      return new JvmCluster(directory, this);
+    }
+  }
+
+  public static Options with() {
+    return new Options();
+  }
+
+  /** Starts the default cluster, which has one agent in each region, and no TLS. */
+  public static JvmCluster open(Path directory) throws IOException {
+    return with().open(directory);
+  }
+
+  private JvmCluster(Path directory, Options options) throws IOException {
     this.directory = directory;
-    this.runningPerRegion = runningPerRegion;
-    this.catalog = catalog;
-  }
-
-  private static TestKafka ownKafka(Path directory) throws IOException {
-    return new ClearKafka(directory.resolve("kafka"));
-  }
-
-  /** The same on a broker that the cluster closes when it is closed itself. */
-  static InProcessCluster startOn(TestKafka kafka, Path directory)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(new InProcessCluster(kafka, directory, MAX_TARGETS, policy(2L << 40, 100_000)));
-  }
-
-  /** A cluster of three regions with an agent in each. */
-  public static InProcessCluster start(Path directory)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(directory, MAX_TARGETS);
-  }
-
-  /** The same, in which copies and imports use older versions. */
-  public static InProcessCluster startWithOlderVersions(Path directory)
-      throws IOException, InterruptedException, TimeoutException {
-    return startWithOlderVersions(ownKafka(directory), directory);
-  }
-
-  static InProcessCluster startWithOlderVersions(TestKafka kafka, Path directory)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(new InProcessCluster(kafka, directory, MAX_TARGETS, CatalogPolicy.DEFAULTS));
-  }
-
-  /** The same, in which these regions have their stores in buckets. */
-  static InProcessCluster startInBuckets(Path directory, Map<String, BucketSettings> buckets)
-      throws IOException, InterruptedException, TimeoutException {
-    InProcessCluster cluster =
-        new InProcessCluster(ownKafka(directory), directory, MAX_TARGETS, CatalogPolicy.DEFAULTS);
-    cluster.buckets.putAll(buckets);
-    return start(cluster);
-  }
-
-  /** The same, with another limit on the targets that run at once in a region. */
-  public static InProcessCluster start(Path directory, int runningPerRegion)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(
-        new InProcessCluster(
-            ownKafka(directory), directory, runningPerRegion, policy(2L << 40, 100_000)));
-  }
-
-  /** The same, in which images may be that large, and that many for an account in a region. */
-  static InProcessCluster startLimited(Path directory, long maxImageBytes, int maxImages)
-      throws IOException, InterruptedException, TimeoutException {
-    return start(
-        new InProcessCluster(
-            ownKafka(directory), directory, MAX_TARGETS, policy(maxImageBytes, maxImages)));
+    this.options = options;
+    kafka =
+        options.kafka.isPresent()
+            ? options.kafka.get()
+            : new ClearKafka(directory.resolve("kafka"));
+    buckets.putAll(options.buckets);
+    boolean started = false;
+    try {
+      start(Role.COORDINATOR);
+      AllAtOnce.run(
+          REGIONS.stream().<Runnable>map(region -> () -> startFirstAgent(region.value())).toList());
+      if (options.relays) {
+        relays = Optional.of(new Relays(new Relay(), new Relay()));
+        stop(Role.agent(NORTH));
+        start(Role.agent(NORTH));
+      }
+      started = true;
+    } finally {
+      if (!started) {
+        close();
+      }
+    }
   }
 
   /** A second copy to a region must take as long as the first one, so all copies are full. */
@@ -157,26 +193,59 @@ public final class InProcessCluster implements AutoCloseable {
         TagInheritance.INHERITED, maxImageBytes, maxImages, 50, Set.of(), List.of(full));
   }
 
-  private static InProcessCluster start(InProcessCluster cluster)
-      throws IOException, InterruptedException, TimeoutException {
-    boolean started = false;
-    try {
-      cluster.startCoordinator();
-      AllAtOnce.run(
-          REGIONS.stream()
-              .<Runnable>map(region -> () -> cluster.startFirstAgent(region.value()))
-              .toList());
-      started = true;
-      return cluster;
-    } finally {
-      if (!started) {
-        cluster.close();
+  @Override
+  public void start(Role... roles) throws IOException {
+    for (Role role : roles) {
+      try {
+        if (role.equals(Role.COORDINATOR)) {
+          startCoordinator();
+        } else {
+          startAgent(role, Duration.ZERO);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException("interrupted", e);
+      } catch (TimeoutException e) {
+        throw new IllegalStateException(role.name() + " does not start", e);
       }
     }
   }
 
+  @Override
+  public void stop(Role... roles) {
+    for (Role role : roles) {
+      if (role.equals(Role.COORDINATOR)) {
+        stopCoordinator();
+      } else {
+        RunningAgent running = agents.remove(agentName(role));
+        if (running != null) {
+          running.close();
+        }
+      }
+    }
+  }
+
+  @Override
+  public void kill(Role... roles) {
+    throw new UnsupportedOperationException("threads cannot be killed; use a ProcessCluster");
+  }
+
+  @Override
+  public JsonNode run(String... arguments) {
+    return terminal(directory).here(arguments);
+  }
+
+  /** Returns the administrator's terminal. */
+  public Terminal terminal(Path outputs) {
+    return new Terminal(outputs, client().environment());
+  }
+
+  public Relays relays() {
+    return relays.orElseThrow();
+  }
+
   /** Starts the coordinator, on the same port and data as the one before it. */
-  public void startCoordinator() throws IOException, InterruptedException, TimeoutException {
+  private void startCoordinator() throws IOException, InterruptedException, TimeoutException {
     Telemetry telemetry = new Telemetry();
     Coordinator started =
         Coordinator.start(
@@ -191,19 +260,16 @@ public final class InProcessCluster implements AutoCloseable {
                 Optional.empty(),
                 MetricsAddress.LOCAL,
                 MAX_TARGETS,
-                runningPerRegion,
+                options.runningPerRegion,
                 1,
                 new ByteSize(0),
                 archiveAfter,
-                catalog,
+                options.catalog,
                 OldSignature.ACCEPTED,
                 Optional.empty(),
                 kafka.certificateOf(Principals.COORDINATOR),
                 Optional.empty(),
-                new AuditSettings(
-                    Optional.of(audit("coordinator")),
-                    AuditSettings.IN_LOG.size(),
-                    AuditSettings.IN_LOG.kept())),
+                auditSettings("coordinator")),
             telemetry);
     coordinatorPort = started.port();
     coordinator = Optional.of(new RunningCoordinator(started, telemetry));
@@ -214,7 +280,7 @@ public final class InProcessCluster implements AutoCloseable {
     archiveAfter = time;
   }
 
-  public void stopCoordinator() {
+  private void stopCoordinator() {
     coordinator.ifPresent(
         running -> {
           running.coordinator().close();
@@ -225,39 +291,37 @@ public final class InProcessCluster implements AutoCloseable {
 
   private void startFirstAgent(String region) {
     try {
-      startAgent(region, 1);
+      start(Role.agent(region));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Starts an agent; the same number takes the place of the one that was stopped. */
-  public void startAgent(String region, int number) throws IOException {
-    startAgent(region, number, Duration.ZERO);
+  /** Starts an agent that gets this time to finish its tasks when it is stopped. */
+  public void startAgent(Role role, Duration stopGrace) throws IOException {
+    if (relays.isPresent() && role.equals(Role.agent(NORTH))) {
+      int block = relays().blockPort().port();
+      int control = relays().controlPort().port();
+      var ports =
+          new RegionAgentSettings.Ports(block, control, 0, Optional.empty(), Optional.empty());
+      startAgent(role, stopGrace, Relay.HOST, ports);
+    } else {
+      startAgent(role, stopGrace, HOST, RegionAgentSettings.Ports.ANY);
+    }
   }
 
-  /** The same; when it is stopped, the agent has so long for what it has begun. */
-  void startAgent(String region, int number, Duration stopGrace) throws IOException {
-    startAgent(region, number, stopGrace, HOST, RegionAgentSettings.Ports.ANY);
-  }
-
-  /** The same on these ports, which others reach at another address. */
-  void startAgent(String region, int number, String advertisedHost, RegionAgentSettings.Ports ports)
-      throws IOException {
-    startAgent(region, number, Duration.ZERO, advertisedHost, ports);
+  public void startAgent(Role role, RegionAgentSettings.Ports ports) throws IOException {
+    startAgent(role, Duration.ZERO, HOST, ports);
   }
 
   private void startAgent(
-      String region,
-      int number,
-      Duration stopGrace,
-      String advertisedHost,
-      RegionAgentSettings.Ports ports)
+      Role role, Duration stopGrace, String advertisedHost, RegionAgentSettings.Ports ports)
       throws IOException {
+    String region = role.site();
     Telemetry telemetry = new Telemetry();
     RegionAgentSettings settings =
         new RegionAgentSettings(
-            new AgentId(agentName(region, number)),
+            new AgentId(agentName(role)),
             new RegionId(region),
             kafka.clientOf(Principals.agent(new RegionId(region))),
             Files.createDirectories(store(region)),
@@ -276,25 +340,15 @@ public final class InProcessCluster implements AutoCloseable {
                 restAfter),
             new RegionAgentSettings.Management(
                 HOST, kafka.certificateOf(Principals.agent(new RegionId(region)))),
-            new AuditSettings(
-                Optional.of(audit(agentName(region, number))),
-                AuditSettings.IN_LOG.size(),
-                AuditSettings.IN_LOG.kept()));
+            auditSettings(agentName(role)));
     try {
       RegionAgent agent =
           startsAlone
               ? RegionAgent.startAlone(settings, telemetry, line -> {}, line -> {})
               : RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
-      agents.put(agentName(region, number), new RunningAgent(agent, telemetry));
+      agents.put(agentName(role), new RunningAgent(agent, telemetry));
     } catch (StoreException | KmsException e) {
       throw new IOException("cannot start the agent of " + region, e);
-    }
-  }
-
-  public void stopAgent(String region, int number) {
-    RunningAgent running = agents.remove(agentName(region, number));
-    if (running != null) {
-      running.close();
     }
   }
 
@@ -315,26 +369,28 @@ public final class InProcessCluster implements AutoCloseable {
     return URI.create("%s://%s:%d/".formatted(scheme(), HOST, coordinatorPort));
   }
 
-  URI metricsEndpoint() {
+  public URI metricsEndpoint() {
     return URI.create(
         "%s://%s:%d/".formatted(scheme(), HOST, running().coordinator().metricsPort()));
   }
 
-  String kafkaServers() {
+  public String kafkaServers() {
     return kafka.bootstrapServers();
   }
 
-  TopicRecords records(String topic) {
+  public TopicRecords records(String topic) {
     return TopicRecords.read(kafka.clientOf(Principals.ADMIN), topic);
   }
 
   /** Where an agent serves its metrics and health. */
-  URI management(String region, int number) {
-    RunningAgent running = agents.get(agentName(region, number));
-    if (running == null) {
-      throw new IllegalStateException("no such agent runs");
-    }
-    return URI.create("%s://%s/".formatted(scheme(), running.agent().managementEndpoint()));
+  public URI management(String region, int number) {
+    return URI.create(
+        "%s://%s/".formatted(scheme(), running(region, number).agent().managementEndpoint()));
+  }
+
+  private AuditSettings auditSettings(String role) {
+    return new AuditSettings(
+        Optional.of(audit(role)), AuditSettings.IN_LOG.size(), AuditSettings.IN_LOG.kept());
   }
 
   private String scheme() {
@@ -342,44 +398,40 @@ public final class InProcessCluster implements AutoCloseable {
   }
 
   /** Whether an agent says that it takes tasks. */
-  boolean isReady(String region, int number) {
-    RunningAgent running = agents.get(agentName(region, number));
+  public boolean isReady(String region, int number) {
+    RunningAgent running = agents.get(Role.agent(region, number).name());
     return running != null && running.agent().isReady();
   }
 
   /** What the coordinator counts now. */
-  Scrape coordinatorMetrics() {
+  public Scrape coordinatorMetrics() {
     return Scrape.of(running().telemetry().scrape());
   }
 
   /** What an agent counts now. */
-  Scrape metrics(String region, int number) {
-    RunningAgent running = agents.get(agentName(region, number));
-    if (running == null) {
-      throw new IllegalStateException("no such agent runs");
-    }
-    return Scrape.of(running.telemetry().scrape());
+  public Scrape metrics(String region, int number) {
+    return Scrape.of(running(region, number).telemetry().scrape());
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
   /** The audit log of the coordinator, or of the agent of that name. */
-  Path audit(String role) {
+  public Path audit(String role) {
     return directory.resolve("logs").resolve("audit-" + role + ".jsonl");
   }
 
-  Path store(String region) {
+  public Path store(String region) {
     return directory.resolve("regions").resolve(region).resolve("store");
   }
 
-  Path keyRing(String region) {
+  public Path keyRing(String region) {
     return directory.resolve("regions").resolve(region).resolve("keyring");
   }
 
   /** The files of one snapshot. */
-  SnapshotFiles files(String region, String snapshotId) {
+  public SnapshotFiles files(String region, String snapshotId) {
     return new SnapshotFiles(store(region).resolve("snapshots").resolve(snapshotId));
   }
 
@@ -387,8 +439,13 @@ public final class InProcessCluster implements AutoCloseable {
     return coordinator.orElseThrow(() -> new IllegalStateException("no coordinator runs"));
   }
 
-  static String agentName(String region, int number) {
-    return region + "-" + number;
+  private RunningAgent running(String region, int number) {
+    return Objects.requireNonNull(agents.get(Role.agent(region, number).name()), "no such agent");
+  }
+
+  private static String agentName(Role role) {
+    assertThat(role).as("only agents and the coordinator restart").matches(Role::isAgent);
+    return role.name();
   }
 
   @Override
@@ -397,5 +454,9 @@ public final class InProcessCluster implements AutoCloseable {
     agents.clear();
     stopCoordinator();
     kafka.close();
+    if (relays.isPresent()) {
+      relays().blockPort().close();
+      relays().controlPort().close();
+    }
   }
 }

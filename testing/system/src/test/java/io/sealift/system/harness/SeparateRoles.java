@@ -1,125 +1,144 @@
-package io.sealift.system.process;
+package io.sealift.system.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.system.process.KafkaMain;
+import io.sealift.system.process.SealiftProcess;
+import io.sealift.system.process.Shell;
+import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** A broker, two coordinators and agents, each in a process of its own. */
-final class SeparateRoles implements AutoCloseable {
+public final class SeparateRoles extends ProcessCluster {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final String READY = "ready ";
+  private static final List<Role> COORDINATORS =
+      List.of(Role.COORDINATOR, Role.COORDINATOR.withNumber(2));
 
-  private final Path work;
-  private final int agentCount;
-  private final ClusterLayout layout;
-  private final Map<String, SealiftProcess> processes = new LinkedHashMap<>();
-  private final Map<String, String> endpoints = new HashMap<>();
-  private final Map<String, URI> metrics = new HashMap<>();
+  private final int kafkaPort = Shell.freePort();
+  private final int apiPort = Shell.freePort();
+  private final Map<Role, URI> metrics = new HashMap<>();
   private final HttpClient http = HttpClient.newHttpClient();
+  private boolean withStandby;
 
-  /**
-   * Starts the cluster.
-   *
-   * @param agents names such as {@code a-1}, for the region a
-   * @param spare the agents that start only on demand
-   */
-  SeparateRoles(Path work, List<String> agents, List<String> spare) {
-    this.work = work;
-    agentCount = agents.size();
-    layout =
-        ClusterLayout.separateRoles(
-            work, work, Stream.concat(agents.stream(), spare.stream()).toList());
+  /** Writes each role's settings to {@code NAME.properties} in the outputs, and starts nothing. */
+  public SeparateRoles(Path directory, Path outputs, List<Role> agents) throws IOException {
+    super(directory, outputs, READY);
+    for (Role coordinator : COORDINATORS) {
+      Files.write(
+          settings(coordinator),
+          List.of(
+              "coordinator.id = " + coordinator.name(),
+              "regions = " + String.join(", ", agents.stream().map(Role::site).distinct().toList()),
+              "kafka.bootstrap-servers = localhost:" + kafkaPort,
+              "kafka.replication-factor = 1",
+              "coordinator.data-directory = " + directory.resolve("coordinator"),
+              "coordinator.port = " + (coordinator.number() == 1 ? apiPort : Shell.freePort())));
+    }
+    for (Role agent : agents) {
+      Path files = directory.resolve("regions").resolve(agent.site());
+      Files.write(
+          settings(agent),
+          List.of(
+              "agent.id = " + agent.name(),
+              "agent.region = " + agent.site(),
+              "kafka.bootstrap-servers = localhost:" + kafkaPort,
+              "agent.store-directory = " + files.resolve("store"),
+              "agent.key-ring-directory = " + files.resolve("keyring"),
+              "agent.slots = 1"));
+    }
+  }
 
+  /** Starts all roles but the spare agents. Only such a cluster can find its engine's owner. */
+  public static SeparateRoles openWithStandby(Path work, List<Role> agents, List<Role> spare)
+      throws IOException {
+    var cluster =
+        new SeparateRoles(work, work, Stream.concat(agents.stream(), spare.stream()).toList());
+    cluster.withStandby = true;
     boolean started = false;
     try {
       // In this order, agents have no reason for warnings.
-      start("kafka");
-      start("coordinator-1");
-      List<String> others = Stream.concat(Stream.of("coordinator-2"), agents.stream()).toList();
-      others.forEach(this::launch);
-      others.forEach(this::awaitReady);
+      cluster.start(Role.KAFKA);
+      cluster.start(Role.COORDINATOR);
+      cluster.start(
+          Stream.concat(Stream.of(COORDINATORS.get(1)), agents.stream()).toArray(Role[]::new));
       started = true;
+      return cluster;
     } finally {
       if (!started) {
-        close();
+        cluster.close();
       }
     }
   }
 
-  private void launch(String name) {
-    Map<String, String> settings =
-        name.startsWith("coordinator") ? coordinatorSettings(name) : Map.of();
-    processes.put(name, Objects.requireNonNull(layout.starts().get(name), name).apply(settings));
+  private Path settings(Role role) {
+    return outputs.resolve(role.name() + ".properties");
   }
 
-  private Map<String, String> coordinatorSettings(String name) {
-    try {
-      int port = FreePort.any();
-      metrics.put(name, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
+  @Override
+  protected SealiftProcess spawn(Role role, Map<String, String> variables, List<String> wrapper) {
+    if (role.equals(Role.KAFKA)) {
+      List<String> line = List.of(directory.resolve("kafka").toString(), String.valueOf(kafkaPort));
+      return SealiftProcess.startTestMain(outputs, variables, KafkaMain.class, line);
+    }
+    Map<String, String> all = new HashMap<>(variables);
+    if (withStandby && !role.isAgent()) {
+      int port = Shell.freePort();
+      metrics.put(role, URI.create("http://127.0.0.1:%d/metrics".formatted(port)));
+      all.put("SEALIFT_COORDINATOR_METRICS_PORT", Integer.toString(port));
       // A second copy to a region must take as long as the first one.
-      return Map.of(
-          "SEALIFT_COPY_TRANSFER",
-          "full",
-          "SEALIFT_COORDINATOR_METRICS_PORT",
-          Integer.toString(port));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      all.put("SEALIFT_COPY_TRANSFER", "full");
     }
+    List<String> line = List.of(role.command(), "--config", settings(role).toString());
+    return SealiftProcess.startUnder(wrapper, outputs, all, line);
   }
 
-  private void awaitReady(String name) {
-    String line = process(name).awaitLine("ready ");
-    if (name.startsWith("coordinator")) {
-      endpoints.put(name, line.substring("ready ".length()).strip());
-    }
+  @Override
+  public Map<String, String> environment() {
+    return environment("http://localhost:" + apiPort);
   }
 
-  /** Starts one more process, or a killed one again, and waits until it is ready. */
-  void start(String name) {
-    launch(name);
-    awaitReady(name);
+  private Map<String, String> environment(String endpoint) {
+    var variables =
+        new HashMap<>(Shell.variables(directory.resolve("coordinator/administrator.env")));
+    variables.put("SEALIFT_ENDPOINT", endpoint);
+    return variables;
   }
 
   /** A terminal that talks to the coordinator that owns the engine. */
-  Terminal terminal() {
-    return terminal(awaitOwner());
+  public Terminal ownerTerminal() {
+    return terminalOf(awaitOwner());
   }
 
-  /** A terminal that talks to a coordinator that stands by. */
-  Terminal standbyTerminal() {
-    String owner = awaitOwner();
-    return terminal(
-        endpoints.keySet().stream().filter(name -> !name.equals(owner)).findAny().orElseThrow());
+  public Terminal standbyTerminal() {
+    return terminalOf(COORDINATORS.get(1 - COORDINATORS.indexOf(awaitOwner())));
   }
 
-  private Terminal terminal(String coordinator) {
-    Map<String, String> environment = new HashMap<>(layout.client());
-    environment.put("SEALIFT_ENDPOINT", Objects.requireNonNull(endpoints.get(coordinator)));
-    return new Terminal(work, environment);
+  private Terminal terminalOf(Role coordinator) {
+    String endpoint = process(coordinator).lineOf(READY).substring(READY.length()).strip();
+    return new Terminal(outputs, environment(endpoint));
   }
 
-  /** Waits until the coordinator knows every agent. */
-  void awaitAgents() {
+  /** Waits until the coordinator knows every agent that was ever started. */
+  public void awaitAgents() {
+    long agentCount = processes().keySet().stream().filter(Role::isAgent).count();
     Awaitility.await("all agents")
         .atMost(TIMEOUT)
         .until(
             () ->
-                terminal()
+                ownerTerminal()
                         .get("/v1/agents")
                         .path("agents")
                         .valueStream()
@@ -128,49 +147,23 @@ final class SeparateRoles implements AutoCloseable {
                     == agentCount);
   }
 
-  SealiftProcess process(String name) {
-    return Objects.requireNonNull(processes.get(name), name);
-  }
-
-  /** {@code kill -9}. */
-  void kill(String name) {
-    process(name).kill();
-  }
-
-  /**
-   * Kills the coordinator that owns the engine and waits until the other one does; its endpoint is
-   * the one to use now.
-   */
-  Terminal killOwner() {
-    String owner = awaitOwner();
+  /** Kills the coordinator that owns the engine, and returns it when the other has taken over. */
+  public Role killOwner() {
+    Role owner = awaitOwner();
     kill(owner);
-    endpoints.remove(owner);
     assertThat(awaitOwner()).isNotEqualTo(owner);
-    return terminal();
+    return owner;
   }
 
-  /** Starts the killed coordinator again. */
-  void restartCoordinator() {
-    Stream.of("coordinator-1", "coordinator-2")
-        .filter(name -> !endpoints.containsKey(name))
-        .forEach(this::start);
-  }
-
-  private String awaitOwner() {
-    List<String> owners = new ArrayList<>();
-    Awaitility.await("an owner of the engine")
+  private Role awaitOwner() {
+    return Awaitility.await("an owner of the engine")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(100))
-        .until(
-            () -> {
-              owners.clear();
-              endpoints.keySet().stream().filter(this::owns).forEach(owners::add);
-              return owners.size() == 1;
-            });
-    return owners.get(0);
+        .until(() -> COORDINATORS.stream().filter(this::owns).toList(), found -> found.size() == 1)
+        .get(0);
   }
 
-  private boolean owns(String coordinator) {
+  private boolean owns(Role coordinator) {
     try {
       HttpRequest request =
           HttpRequest.newBuilder(metrics.get(coordinator)).timeout(Duration.ofSeconds(5)).build();
@@ -184,10 +177,5 @@ final class SeparateRoles implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
     }
-  }
-
-  @Override
-  public void close() {
-    processes.values().forEach(SealiftProcess::close);
   }
 }

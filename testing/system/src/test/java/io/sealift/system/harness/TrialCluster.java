@@ -1,13 +1,14 @@
-package io.sealift.system.process;
+package io.sealift.system.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.process.SealiftProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -15,100 +16,61 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/**
- * {@code sealift up} in a separate process that can be killed and started again, and what its API
- * tells.
- */
-final class RunningCluster implements AutoCloseable {
+/** The cluster of {@code sealift up}. Its only process is {@link Role#ALL}. */
+public final class TrialCluster extends ProcessCluster {
   private static final Pattern TROUBLE =
       Pattern.compile(" (WARN|ERROR) | engine (claimed|released)");
   private static final int MAX_LINE = 400;
 
-  private final Path directory;
-  private final Path outputs;
-  private final String diskReserve;
+  private final List<String> options;
   private String regions;
-  private SealiftProcess process;
 
-  RunningCluster(Path directory, Path outputs, String regions) {
-    this(directory, outputs, regions, "256MiB");
-  }
-
-  /** A cluster on a small disk. */
-  RunningCluster(Path directory, Path outputs, String regions, String diskReserve) {
-    this.diskReserve = diskReserve;
-    this.directory = directory;
-    this.outputs = outputs;
+  /** Starts nothing. The regions are separated by commas. */
+  public TrialCluster(Path directory, Path outputs, String regions, List<String> options) {
+    super(directory, outputs, SealiftProcess.READY);
     this.regions = regions;
-    process = launch();
-    process.awaitLine(SealiftProcess.READY);
+    this.options = options;
   }
 
-  private SealiftProcess launch(String... options) {
-    Stream<String> usual =
-        Stream.of(
-            "up",
-            "--dir",
-            directory.toString(),
-            "--regions",
-            regions,
-            "--disk-reserve",
-            diskReserve,
-            "--json");
-    return SealiftProcess.start(
-        outputs, Map.of(), Stream.concat(usual, Stream.of(options)).toList());
+  /** Starts a cluster, and waits until it is ready. */
+  public static TrialCluster open(Path directory, Path outputs, String regions) {
+    return open(directory, outputs, regions, "256MiB");
   }
 
-  Path directory() {
-    return directory;
+  public static TrialCluster open(Path directory, Path outputs, String regions, String reserve) {
+    var cluster = new TrialCluster(directory, outputs, regions, List.of("--disk-reserve", reserve));
+    cluster.start(Role.ALL);
+    return cluster;
   }
 
-  SealiftProcess process() {
-    return process;
+  @Override
+  protected SealiftProcess spawn(Role role, Map<String, String> variables, List<String> wrapper) {
+    assertThat(role).isEqualTo(Role.ALL);
+    List<String> line =
+        new ArrayList<>(
+            List.of("up", "--dir", directory.toString(), "--regions", regions, "--json"));
+    line.addAll(options);
+    return SealiftProcess.startUnder(wrapper, outputs, variables, line);
   }
 
-  Terminal terminal() {
-    return new Terminal(outputs, directory);
+  @Override
+  public Map<String, String> environment() {
+    return Map.of("SEALIFT_DIR", directory.toString());
   }
 
-  /** {@code kill -9} of everything. */
-  void kill() {
-    process.kill();
+  public SealiftProcess process() {
+    return process(Role.ALL);
   }
 
-  /** Starts it where it cannot start, and gives its errors. */
-  String endOfStart() {
-    process = launch();
-    assertThat(process.awaitExit()).isNotZero();
-    return process.err();
-  }
-
-  /** Starts it again where it was and waits until it is ready. */
-  void startAgain(String... options) {
-    process = launch(options);
-    process.awaitLine(SealiftProcess.READY);
-  }
-
-  /** Starts it again with these regions. */
-  void startAgainWith(String other) {
-    regions = other;
-    startAgain();
-  }
-
-  /** What the API answers. */
-  JsonNode get(String path) {
-    return terminal().get(path);
-  }
-
-  /** A client for the present run of the cluster. */
-  ClusterClient client() {
-    return terminal().client();
+  public void startAgainWith(String otherRegions) {
+    regions = otherRegions;
+    start(Role.ALL);
   }
 
   /**
    * Has a test that fails tell what the cluster had logged of troubles, and where its engine is.
    */
-  static TestExecutionExceptionHandler tellingTroublesOf(Supplier<RunningCluster> cluster) {
+  public static TestExecutionExceptionHandler tellingTroublesOf(Supplier<TrialCluster> cluster) {
     return (test, problem) -> {
       throw new AssertionError(
           "%s%n%s".formatted(problem.getMessage(), cluster.get().troubles()), problem);
@@ -120,14 +82,9 @@ final class RunningCluster implements AutoCloseable {
       return lines
           .filter(TROUBLE.asPredicate())
           .map(line -> line.substring(0, Math.min(line.length(), MAX_LINE)))
-          .collect(Collectors.joining("\n", "", "\n" + process.stackOf("job-engine")));
+          .collect(Collectors.joining("\n", "", "\n" + process().stackOf("job-engine")));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  @Override
-  public void close() {
-    process.close();
   }
 }

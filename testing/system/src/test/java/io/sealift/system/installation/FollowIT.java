@@ -3,6 +3,7 @@ package io.sealift.system.installation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.Role;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class FollowIT {
     Lab opened = new Lab(directory);
     lab = Optional.of(opened);
     Shell.run("cp", "-r", "src/test/resources/platforms", opened.shared().toString());
-    machine = opened.start("north.example", Debian.withPlatforms());
+    machine = opened.boot("north.example", Debian.withPlatforms());
     machine.run(Machine.QUICK_START, SET_UP);
     host("sealift login </mnt/host.login", "timeout 5m /mnt/platforms/start-glance");
     release(1);
@@ -236,12 +237,13 @@ class FollowIT {
   @Test
   @Order(5)
   void aRollbackArrivesWhileTheHeadOfficeIsDown() {
-    machine.run("sealift image rollback web", "systemctl stop sealift-coordinator");
+    machine.run("sealift image rollback web");
+    machine.lab().stop(Role.COORDINATOR);
 
     passAndAssert(2, 1);
     assertArrangementsHaveSurvived();
 
-    machine.run("systemctl start sealift-coordinator");
+    machine.lab().start(Role.COORDINATOR);
     Machine.await()
         .untilAsserted(
             () ->

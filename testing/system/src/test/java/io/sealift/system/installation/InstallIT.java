@@ -39,7 +39,7 @@ class InstallIT {
             + " sealift)\")\")/../runtime/lib/security/cacerts\"");
     commands.add("if grep -i exception up.log; then exit 1; fi");
     try (Lab lab = new Lab(directory)) {
-      lab.start("new", Debian.minimal()).run(commands);
+      lab.boot("new", Debian.minimal()).run(commands);
     }
   }
 
@@ -60,7 +60,7 @@ class InstallIT {
   @Test
   void theDebianPackageKeepsDataWhenItIsRemoved() throws IOException {
     try (Lab lab = new Lab(directory)) {
-      lab.start("new", Debian.minimal())
+      lab.boot("new", Debian.minimal())
           .run(
               "cp /mnt/%s .".formatted(PACKAGE),
               // As in the build of a container image, where no systemd runs.

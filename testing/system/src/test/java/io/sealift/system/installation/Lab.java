@@ -5,42 +5,35 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.MachineCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
  * Machines with a real systemd on a network of their own. The script {@code machines/lab} explains
- * them. They end with {@link #close} or with this process. Belongs to the test's thread.
+ * them. A site's machine has the name {@code SITE.example}.
  */
-final class Lab implements AutoCloseable {
+final class Lab extends MachineCluster {
   private static final Path SCRIPT = Path.of("src/test/resources/machines/lab").toAbsolutePath();
   private static final Path ARCHIVES = Path.of("../../deploy/dist/target").toAbsolutePath();
   private static final int NOT_ALLOWED = 77;
 
   private final Path directory;
-  private final Process holder;
   private final Set<String> running = new HashSet<>();
   private int machines;
 
   /** Opens a lab in an empty directory. Skips the test where this is impossible. */
   Lab(Path directory) throws IOException {
-    requireSoftware(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
-    assumeMachine(System.getProperty("user.name").equals("root"), "only root can start machines");
-    requirePrograms("systemd-nspawn", "ip", "nft");
+    super(usableScript(), directory, Duration.ofMinutes(10));
     this.directory = directory;
-    holder =
-        new ProcessBuilder(SCRIPT.toString(), directory.toString(), "open")
-            .redirectErrorStream(true)
-            .start();
     String said = holder.inputReader(StandardCharsets.UTF_8).readLine();
     if (!"open".equals(said)) {
       close();
@@ -56,19 +49,26 @@ final class Lab implements AutoCloseable {
         shared().toString());
   }
 
+  private static Path usableScript() {
+    requireSoftware(Files.isDirectory(ARCHIVES), "no archives: mvn -Pdist builds them");
+    assumeMachine(System.getProperty("user.name").equals("root"), "only root can start machines");
+    requirePrograms("systemd-nspawn", "ip", "nft");
+    return SCRIPT;
+  }
+
   /** All machines have this directory as {@code /mnt}. It contains the archives to install. */
   Path shared() {
     return directory.resolve("shared");
   }
 
   /** Starts a machine on the public network. The n-th machine has the address 198.51.100.n. */
-  Machine start(String name, String layers) {
+  Machine boot(String name, String layers) {
     command("add", name, layers, String.valueOf(++machines));
     return started(name);
   }
 
   /** Starts a machine behind a router. The n-th machine has the address 192.168.8.n. */
-  Machine startBehindNat(String name, String layers) {
+  Machine bootBehindNat(String name, String layers) {
     command("add", name, layers, String.valueOf(++machines), "nat");
     return started(name);
   }
@@ -99,12 +99,31 @@ final class Lab implements AutoCloseable {
             "journalctl --all --output cat; find /root /home -name sealift.log -exec cat {} +"));
   }
 
-  /** Runs a command of the script, which must succeed, and returns its output. */
-  String command(String... arguments) {
-    List<String> line =
-        new ArrayList<>(List.of("timeout", "10m", SCRIPT.toString(), directory.toString()));
-    line.addAll(List.of(arguments));
-    return Shell.run(Map.of(), line.toArray(String[]::new));
+  @Override
+  public String on(String site, String commands) {
+    return new Machine(this, site + ".example").run(commands);
+  }
+
+  @Override
+  public void start(Role... roles) {
+    systemctl("start", roles);
+  }
+
+  @Override
+  public void stop(Role... roles) {
+    systemctl("stop", roles);
+  }
+
+  @Override
+  public void kill(Role... roles) {
+    systemctl("kill --signal KILL", roles);
+    stop(roles); // Otherwise systemd would restart them.
+  }
+
+  private void systemctl(String verb, Role... roles) {
+    for (Role role : roles) {
+      on(role.site(), "systemctl %s sealift-%s".formatted(verb, role.command()));
+    }
   }
 
   @Override
@@ -112,8 +131,7 @@ final class Lab implements AutoCloseable {
     try {
       running.forEach(this::collectLog);
     } finally {
-      holder.getOutputStream().close();
-      holder.onExit().join();
+      super.close();
     }
   }
 }

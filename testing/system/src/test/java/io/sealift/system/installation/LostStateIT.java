@@ -45,8 +45,8 @@ class LostStateIT {
   @BeforeAll
   void install(@TempDir Path directory) throws IOException {
     lab = Optional.of(new Lab(directory));
-    lab.get().start(office().name(), Debian.withQemu());
-    lab.get().startBehindNat(shop().name(), Debian.withQemu());
+    lab.get().boot(office().name(), Debian.withQemu());
+    lab.get().bootBehindNat(shop().name(), Debian.withQemu());
     for (Machine machine : List.of(office(), shop())) {
       machine.run(Machine.QUICK_START, "dpkg --install /mnt/sealift_*.deb");
     }

@@ -64,9 +64,9 @@ class TutorialIT {
         "src/test/resources/machines/chat",
         opened.shared().toString());
     for (String name : BOTH) {
-      machines.put(name, opened.start(name, Debian.withQemu()));
+      machines.put(name, opened.boot(name, Debian.withQemu()));
     }
-    machines.put(CLOSED, opened.startBehindNat(CLOSED, Debian.withQemu()));
+    machines.put(CLOSED, opened.bootBehindNat(CLOSED, Debian.withQemu()));
     machines.values().forEach(machine -> machine.run(Machine.QUICK_START, "cp /mnt/*.deb ."));
     run(
         "north.example",

@@ -58,7 +58,7 @@ class UpgradeIT {
     try (Lab lab = new Lab(directory)) {
       Machine office = startOffice(lab);
       releases(lab, "publish", "branches", "old", "first.deb");
-      Machine shop = lab.startBehindNat("shop.example", Debian.withQemu());
+      Machine shop = lab.bootBehindNat("shop.example", Debian.withQemu());
       install(shop, "branches");
       office.run("sealift region add shop >/mnt/join");
       shop.run("$(cat /mnt/join)");
@@ -116,7 +116,7 @@ class UpgradeIT {
     requirePrograms("gpg", "gpg-agent", "zip", "unzip");
     releases(lab, "derive");
     releases(lab, "publish", "office", "old", "first.deb");
-    Machine office = lab.start("north.example", Debian.withQemu());
+    Machine office = lab.boot("north.example", Debian.withQemu());
     office.run("systemd-run python3 -m http.server --directory /mnt/www 80");
     await().untilAsserted(() -> office.run(": </dev/tcp/127.0.0.1/80"));
     install(office, "office");

@@ -4,6 +4,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.installation.Debian;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
@@ -31,7 +32,7 @@ class BootIT {
   private static final Path FILES = Path.of("../../docs/guides/files.md");
   private static final String READY = "nbd+unix://";
 
-  private Optional<RunningCluster> cluster = Optional.empty();
+  private Optional<TrialCluster> cluster = Optional.empty();
   private Path image;
   private Terminal terminal;
   private Workplace host;
@@ -41,13 +42,13 @@ class BootIT {
   void start(@TempDir Path work) {
     requirePrograms("qemu-system-x86_64", "qemu-img", "jq");
     image = Debian.guestDisk();
-    cluster = Optional.of(new RunningCluster(work.resolve("cluster"), work, "north,south"));
+    cluster = Optional.of(TrialCluster.open(work.resolve("cluster"), work, "north,south"));
     terminal = cluster.get().terminal();
   }
 
   @AfterAll
   void stop() {
-    cluster.ifPresent(RunningCluster::close);
+    cluster.ifPresent(TrialCluster::close);
   }
 
   @BeforeEach

@@ -7,6 +7,8 @@ import io.sealift.agent.testing.S3Server;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,18 +50,18 @@ class CloneIT {
     List<Path> segments = segmentsOfClone();
     assertOnlyTheOriginalWorks(clone, 2);
 
-    sites.stop(NORTH, "coordinator");
+    sites.stop(Role.COORDINATOR);
     original.kill();
     moveTo(NORTH, "127.0.0.3");
     // Without a coordinator, so the agent has neither asked for its id nor waited for an answer.
-    SealiftProcess restarted = sites.launch(NORTH, AGENT);
+    SealiftProcess restarted = sites.launch(Role.agent(NORTH));
     until(() -> restarted.out().contains(WORKS));
-    sites.start(NORTH, "coordinator");
+    sites.start(Role.COORDINATOR);
 
     until(() -> status().contains("the first at 127.0.0.3:"));
     assertOnlyTheOriginalWorks(clone, 3);
     assertThat(segmentsOfClone()).isNotEmpty().isEqualTo(segments);
-    sites.stop(CLONE, AGENT);
+    sites.stop(Role.agent(CLONE));
     until(() -> !status().contains("clone"));
     importAndExport(4);
   }
@@ -84,13 +86,13 @@ class CloneIT {
     original.signal("STOP");
     until(() -> status().contains("is offline"));
     assertThat(clone.out()).doesNotContain(WORKS);
-    sites.stop(CLONE, AGENT);
+    sites.stop(Role.agent(CLONE));
     // To the agent, another lock file looks like a reboot. The old one keeps its inode in use.
     for (Path lock :
         FileTree.files(sites.directory(CLONE)).filter(f -> f.endsWith("north-1.lock")).toList()) {
       Files.move(lock, work.resolve("old.lock"));
     }
-    SealiftProcess restarted = sites.launch(CLONE, AGENT);
+    SealiftProcess restarted = sites.launch(Role.agent(CLONE));
     until(() -> restarted.out().contains(WORKS));
     original.signal("CONT");
 
@@ -98,13 +100,13 @@ class CloneIT {
     assertThat(original.out() + original.err())
         .contains("another machine has become agent north-1");
     importAndExport(2);
-    sites.launch(NORTH, AGENT);
+    sites.launch(Role.agent(NORTH));
     until(() -> status().contains("the first at 127.0.0.2:"));
   }
 
   private SealiftProcess startServer() throws IOException {
-    SealiftProcess agent = sites.launch(NORTH, AGENT);
-    sites.start(NORTH, "kafka", "coordinator");
+    SealiftProcess agent = sites.launch(Role.agent(NORTH));
+    sites.start(Role.KAFKA, Role.COORDINATOR);
     agent.awaitLine(SealiftProcess.READY);
     importAndExport(1);
     return agent;
@@ -117,7 +119,7 @@ class CloneIT {
     until(() -> Shell.exitCode("cp", "-aT", from, to) == 0);
     Files.writeString(settings(CLONE), Files.readString(settings(CLONE)).replace(from, to));
     moveTo(CLONE, "127.0.0.2");
-    SealiftProcess clone = sites.launch(CLONE, AGENT);
+    SealiftProcess clone = sites.launch(Role.agent(CLONE));
     until(() -> clone.out().contains("this machine is a clone") || clone.out().contains(WORKS));
     return clone;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.runtime.file.Directories;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.installation.Debian;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ class DebianTrafficIT {
     Path rebuilt = older.resolveSibling("rebuilt.raw");
     long sent;
 
-    try (RunningCluster cluster = new RunningCluster(work.resolve("cluster"), work, "a,b")) {
+    try (TrialCluster cluster = TrialCluster.open(work.resolve("cluster"), work, "a,b")) {
       Terminal user = cluster.terminal();
       user.here("image", "import", older.toString(), "--region=a", "--name=web");
       user.here("image", "copy", "web", "--to=b", "--wait");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.log.ExpectedErrors;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +48,7 @@ class FullDiskIT {
                 store.toString())
             == 0,
         "a full disk needs the right to mount a file system");
-    try (RunningCluster running = new RunningCluster(cluster, work, "a,b,c", "1MiB")) {
+    try (TrialCluster running = TrialCluster.open(cluster, work, "a,b,c", "1MiB")) {
       FileStore disk = Files.getFileStore(store);
       assertThat(disk.getTotalSpace()).isEqualTo((long) STORE_MEBIBYTES << 20);
       Terminal terminal = running.terminal();
@@ -92,8 +94,7 @@ class FullDiskIT {
             == 0,
         "a full disk needs the right to mount a file system");
     Path filler = disk.resolve("filler");
-    try (RunningCluster running =
-        new RunningCluster(disk.resolve("cluster"), work, "a,b", "120MiB")) {
+    try (TrialCluster running = TrialCluster.open(disk.resolve("cluster"), work, "a,b", "120MiB")) {
       Terminal terminal = running.terminal();
       Path image = DiskImages.write(work.resolve("disk.raw"), 8, 6);
       String imageId =
@@ -137,11 +138,12 @@ class FullDiskIT {
       running.client().awaitSucceeded(terminal.here(copy).path("jobId").asText());
 
       fill(filler);
-      running.kill();
-      assertThat(running.endOfStart())
+      running.kill(Role.ALL);
+      assertThat(running.launch(Role.ALL).awaitExit()).isNotZero();
+      assertThat(running.process().err())
           .matches("sealift: kafka cannot start: no space left on the disk of .*; free some .*\\R");
       Files.delete(filler);
-      running.startAgain();
+      running.start(Role.ALL);
       assertThat(available(terminal)).containsExactlyInAnyOrder("kept", "copied");
       terminal.assertExportIsSame(imageId, "a", image);
     } finally {
@@ -173,7 +175,7 @@ class FullDiskIT {
     }
   }
 
-  private static void awaitError(RunningCluster running, String line) {
+  private static void awaitError(TrialCluster running, String line) {
     Awaitility.await(line)
         .atMost(Duration.ofMinutes(1))
         .until(() -> running.process().err().contains("sealift: " + line));
@@ -199,7 +201,7 @@ class FullDiskIT {
         .asText();
   }
 
-  private static void assertFailedInB(RunningCluster running, String jobId) {
+  private static void assertFailedInB(TrialCluster running, String jobId) {
     JsonNode job = running.client().awaitEnd(jobId);
     assertThat(job.path("state").asText()).as(job.toString()).isEqualTo("PARTIALLY_SUCCEEDED");
     assertThat(target(job, "b").path("state").asText()).isEqualTo("CREATE_FAILED");

@@ -4,11 +4,12 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 class HeadOfficeRestoreIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String SHOP = "shop";
-  private static final String AGENT = "region-agent";
 
   @TempDir Path work;
 
@@ -32,9 +32,9 @@ class HeadOfficeRestoreIT {
     Path second = DiskImages.writeSparse(work.resolve("second.raw"), 2, 1, 2);
     try (JoinedSites sites = new JoinedSites(work, "127.0.0.1", "365d")) {
       Terminal user = sites.terminal();
-      sites.start(NORTH, "kafka", "coordinator", AGENT);
-      user.here(sites.on(SHOP, sites.add(SHOP)));
-      sites.launch(SHOP, AGENT, anotherMachine).awaitLine(SealiftProcess.READY);
+      sites.start(Role.headOffice());
+      sites.join(SHOP);
+      sites.launch(Role.agent(SHOP), anotherMachine).awaitLine(SealiftProcess.READY);
       user.here("image", "import", first.toString(), "--region", NORTH, "--name", "local");
       user.here("image", "import", first.toString(), "--region", NORTH, "--name", "web");
       user.here("image", "replicate", "web", "--to", SHOP);
@@ -44,7 +44,7 @@ class HeadOfficeRestoreIT {
 
       destroyAllButTheStore(sites);
       user.runHere(backup.restore("--dir", sites.directory(NORTH).toString())).succeeded();
-      sites.start(NORTH, "kafka", "coordinator", AGENT);
+      sites.start(Role.headOffice());
       sites.confirmRestore(url);
 
       // No other site has this image, so only the restored key ring can open it.
@@ -79,7 +79,7 @@ class HeadOfficeRestoreIT {
   }
 
   private void destroyAllButTheStore(JoinedSites sites) throws IOException {
-    List.of("coordinator", AGENT, "kafka").forEach(role -> sites.kill(NORTH, role));
+    sites.kill(Role.COORDINATOR, Role.agent(NORTH), Role.KAFKA);
     Path north = sites.directory(NORTH);
     Path store = Files.move(north.resolve("store"), work.resolve("store"));
     Shell.run("rm", "-r", north.toString());

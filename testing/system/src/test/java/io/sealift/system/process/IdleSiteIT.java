@@ -19,6 +19,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.schedule.Schedule;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.JoinedSites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

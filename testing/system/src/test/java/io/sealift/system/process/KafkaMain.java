@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /** A Kafka broker as a process of its own: its directory and port are the arguments. */
-final class KafkaMain {
+public final class KafkaMain {
   private KafkaMain() {}
 
   public static void main(String[] arguments) throws InterruptedException {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.TrialCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,13 +40,13 @@ class KillEverythingIT {
 
   private Path work = Path.of("");
   private Path disk = Path.of("");
-  private RunningCluster cluster;
+  private TrialCluster cluster;
   private Terminal terminal;
   private String source;
   private String customerKey;
 
   @RegisterExtension
-  final TestExecutionExceptionHandler troubles = RunningCluster.tellingTroublesOf(() -> cluster);
+  final TestExecutionExceptionHandler troubles = TrialCluster.tellingTroublesOf(() -> cluster);
 
   /** When everything is killed. */
   enum Moment {
@@ -76,7 +78,7 @@ class KillEverythingIT {
   void importOnce(@TempDir Path directory) {
     work = directory;
     disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 2);
-    cluster = new RunningCluster(work.resolve("cluster"), work, "a,b,c");
+    cluster = TrialCluster.open(work.resolve("cluster"), work, "a,b,c");
     terminal = cluster.terminal();
     source = importDisk("source");
     customerKey = terminal.json("key", "create", "--region", "c").path("keyId").asText();
@@ -94,7 +96,7 @@ class KillEverythingIT {
   @ParameterizedTest(name = "round {0}")
   @MethodSource("rounds")
   void aCopyGoesOnThroughKillsAtEachMomentAndNothingIsMadeTwice(int round) {
-    int imagesBefore = cluster.get("/v1/images").path("images").size();
+    int imagesBefore = cluster.client().get("/v1/images").path("images").size();
     // The rate leaves time to meet the moments; --wait must live through it all.
     try (SealiftProcess copy =
         terminal.start(
@@ -128,7 +130,7 @@ class KillEverythingIT {
         assertExportedIsSame(targets.get(target));
       }
     }
-    assertThat(cluster.get("/v1/images").path("images")).hasSize(imagesBefore + 2);
+    assertThat(cluster.client().get("/v1/images").path("images")).hasSize(imagesBefore + 2);
   }
 
   /** A kill, and the files that each target had by then. */
@@ -136,9 +138,9 @@ class KillEverythingIT {
 
   private Kill killAt(String jobId, Moment moment) {
     JsonNode before = cluster.client().awaitJob(jobId, moment::hasCome);
-    cluster.kill();
+    cluster.kill(Role.ALL);
     List<Set<Path>> sent = ClusterClient.targets(before).map(this::segmentFiles).toList();
-    cluster.startAgain();
+    cluster.start(Role.ALL);
     long ready = System.nanoTime();
     cluster
         .client()
@@ -152,7 +154,7 @@ class KillEverythingIT {
 
   @Test
   void anImportGoesOnWhenEverythingWasKilledDuringItsUpload() {
-    int imagesBefore = cluster.get("/v1/images").path("images").size();
+    int imagesBefore = cluster.client().get("/v1/images").path("images").size();
     // With the same bytes as its copies, the region would need no upload.
     Path other = DiskImages.write(work.resolve("other.raw"), MEBIBYTES, 3);
     try (SealiftProcess importing =
@@ -174,11 +176,11 @@ class KillEverythingIT {
           .pollInterval(Duration.ofMillis(20))
           .until(() -> segmentFilesUnder(snapshots).size() >= filesBefore + 2);
 
-      cluster.kill();
-      cluster.startAgain();
+      cluster.kill(Role.ALL);
+      cluster.start(Role.ALL);
 
       assertThat(importing.awaitExit()).as(importing.err()).isZero();
-      JsonNode images = cluster.get("/v1/images").path("images");
+      JsonNode images = cluster.client().get("/v1/images").path("images");
       assertThat(images).hasSize(imagesBefore + 1);
       JsonNode image =
           images

@@ -19,6 +19,8 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.security.cipher.BlockHash;
 import io.sealift.system.cluster.RegionKeys;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.SeparateRoles;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +35,6 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class LargeBaseIT {
   /** In addition to those of the launcher. */
   private static final String JAVA_OPTIONS = System.getProperty("sealift.java", "");
 
-  private static final List<String> AGENTS = List.of("a-1", "b-1");
+  private static final List<Role> AGENTS = List.of(Role.agent("a"), Role.agent("b"));
 
   @TempDir Path work;
   private final Deque<SealiftProcess> processes = new ArrayDeque<>();
@@ -61,13 +62,12 @@ class LargeBaseIT {
   }
 
   private void copyWithAnOlderVersionOf(long baseBytes) throws Exception {
+    SeparateRoles cluster = new SeparateRoles(work, work, AGENTS);
     try {
-      ClusterLayout layout = ClusterLayout.separateRoles(work, work, AGENTS);
-      for (String name : List.of("kafka", "coordinator-1")) {
-        started(Objects.requireNonNull(layout.starts().get(name)).apply(Map.of()));
-      }
+      cluster.start(Role.KAFKA);
+      cluster.start(Role.COORDINATOR);
       List<SealiftProcess> agents = launchAgents();
-      Terminal terminal = new Terminal(work, layout.client());
+      Terminal terminal = cluster.terminal();
       Path older = DiskImages.write(work.resolve("older.raw"), 3, 1);
       terminal.here("image", "import", "--region=a", "--name=web", older.toString());
       terminal.here("image", "copy", "web", "--to=b", "--wait");
@@ -97,11 +97,12 @@ class LargeBaseIT {
       assertThat(site).as("MiB of the site").isLessThan(400);
     } finally {
       processes.forEach(SealiftProcess::close);
+      cluster.close();
     }
   }
 
   private List<SealiftProcess> launchAgents() {
-    return AGENTS.stream().map(name -> started(launchedAgent(name))).toList();
+    return AGENTS.stream().map(agent -> started(launchedAgent(agent.name()))).toList();
   }
 
   private SealiftProcess launchedAgent(String name) {

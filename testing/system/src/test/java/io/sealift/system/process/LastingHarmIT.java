@@ -1,6 +1,6 @@
 package io.sealift.system.process;
 
-import static io.sealift.system.process.JoinedSites.SERVER;
+import static io.sealift.system.harness.JoinedSites.SERVER;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,8 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.fault.WallClocks;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,8 +65,8 @@ class LastingHarmIT {
   void start() {
     List<String> wrapper = new ArrayList<>(List.of("env"));
     clocks.environment(SERVER).forEach((name, value) -> wrapper.add(name + "=" + value));
-    Stream.of("kafka", "coordinator", "region-agent")
-        .map(role -> sites.launch(SERVER, role, wrapper.toArray(String[]::new)))
+    Stream.of(Role.headOffice())
+        .map(role -> sites.launch(role, wrapper.toArray(String[]::new)))
         .toList()
         .forEach(role -> role.awaitLine(SealiftProcess.READY));
   }

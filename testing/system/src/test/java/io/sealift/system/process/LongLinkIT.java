@@ -3,13 +3,13 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.SeparateRoles;
 import io.sealift.system.installation.Debian;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,14 +31,16 @@ class LongLinkIT {
   /** Replaces the comparison with one connection, which is fast if few packets are lost. */
   private static final long LEAST_BYTES_PER_SECOND = Long.getLong("sealift.least", 0);
 
+  private static final List<Role> AGENTS = List.of(Role.agent("a"), Role.agent("b"));
+
   @TempDir Path work;
-  private final Deque<SealiftProcess> processes = new ArrayDeque<>();
 
   @Test
-  void aCopyIsFiveTimesAsFastAsOneConnection() {
+  void aCopyIsFiveTimesAsFastAsOneConnection() throws IOException {
     Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 5);
-    try (LongLink link = new LongLink(work, WIRE, CONGESTION)) {
-      Terminal terminal = startRoles(link);
+    try (SeparateRoles cluster = new SeparateRoles(work, work, AGENTS);
+        LongLink link = new LongLink(work, WIRE, CONGESTION)) {
+      Terminal terminal = startRoles(cluster, link);
       String source =
           terminal
               .here("image", "import", "--region", "a", "--name", "far", disk.toString())
@@ -55,17 +57,16 @@ class LongLinkIT {
           "copy: %.1f MB/s, one connection: %.1f MB/s%n", copied / 1_000_000, one / 1_000_000);
       assertThat(copied)
           .isGreaterThan(LEAST_BYTES_PER_SECOND > 0 ? LEAST_BYTES_PER_SECOND : 5 * one);
-    } finally {
-      processes.forEach(SealiftProcess::close);
     }
   }
 
   /** The relay of {@code sealift bench} hides the delay from TCP. This link has a real one. */
   @Test
-  void aRebuiltDebianDiskSendsATenthAtMost() {
+  void aRebuiltDebianDiskSendsATenthAtMost() throws IOException {
     Path disks = Debian.versions();
-    try (LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
-      Terminal terminal = startRoles(link);
+    try (SeparateRoles cluster = new SeparateRoles(work, work, AGENTS);
+        LongLink link = new LongLink(work, "-d 25 -b 6250000 -c 20000000", CONGESTION)) {
+      Terminal terminal = startRoles(cluster, link);
       terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/older.raw");
       terminal.here("image", "copy", "far", "--to", "b", "--wait");
       terminal.here("image", "import", "-r", "a", "-n", "far", disks + "/rebuilt.raw");
@@ -81,20 +82,16 @@ class LongLinkIT {
             .isLessThan(copy.path("bytesTotal").asLong() / 10);
         terminal.here("image", "delete", "far:2", "--region", "b");
       }
-    } finally {
-      processes.forEach(SealiftProcess::close);
     }
   }
 
-  private Terminal startRoles(LongLink link) {
-    ClusterLayout layout = ClusterLayout.separateRoles(work, work, List.of("a-1", "b-1"));
-    String kafka = started(layout, "kafka", Map.of()).awaitLine("ready ");
+  private Terminal startRoles(SeparateRoles cluster, LongLink link) {
+    String kafka = cluster.launch(Role.KAFKA).awaitLine("ready ");
     link.share(Integer.parseInt(kafka.substring(kafka.lastIndexOf(':') + 1)));
-    started(layout, "coordinator-1", Map.of()).awaitLine("ready ");
+    cluster.start(Role.COORDINATOR);
     SealiftProcess near =
-        started(
-            layout,
-            "a-1",
+        cluster.launch(
+            Role.agent("a"),
             Map.of(
                 "SEALIFT_AGENT_BIND_HOST",
                 LongLink.HERE,
@@ -109,14 +106,7 @@ class LongLinkIT {
                     work.resolve("b-1.properties")));
     near.awaitLine("ready ");
     far.awaitLine("ready ");
-    return new Terminal(work, layout.client());
-  }
-
-  private SealiftProcess started(ClusterLayout layout, String name, Map<String, String> settings) {
-    SealiftProcess process =
-        Objects.requireNonNull(layout.starts().get(name), name).apply(settings);
-    processes.push(process);
-    return process;
+    return cluster.terminal();
   }
 
   /** Bytes per second of one connection that has nothing else to do. */

@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MachineChangesIT {
   private static final String NORTH = JoinedSites.SERVER;
   private static final String SOUTH = "south";
-  private static final String AGENT = "region-agent";
 
   private final Path work;
   private final JoinedSites sites;
@@ -38,9 +38,9 @@ class MachineChangesIT {
 
   @BeforeEach
   void start() {
-    sites.start(NORTH, "kafka", "coordinator", AGENT);
-    user.here(sites.on(SOUTH, sites.add(SOUTH)));
-    sites.start(SOUTH, AGENT);
+    sites.start(Role.headOffice());
+    sites.join(SOUTH);
+    sites.start(Role.agent(SOUTH));
     user.here("image", "import", disk.toString(), "--region", NORTH, "--name", "web");
     user.here("image", "replicate", "web", "--to", SOUTH);
     awaitImage("web:1", SOUTH);
@@ -58,7 +58,7 @@ class MachineChangesIT {
     user.here("image", "replicate", "local", "--to", NORTH);
     awaitImage("local:1", NORTH);
     // An overloaded machine stalls like this. It must not count as dead.
-    sites.signal(SOUTH, AGENT, "STOP");
+    sites.process(Role.agent(SOUTH)).signal("STOP");
     until(() -> user.get("/v1/agents").findValuesAsText("alive").contains("false"));
     assertThatThrownBy(
             () ->
@@ -67,21 +67,22 @@ class MachineChangesIT {
                         RegionApi.REPLACE_MACHINE.of(SOUTH),
                         new RegionApi.Replacement(Optional.of(true), Optional.empty())))
         .hasStackTraceContaining("has a running agent");
-    sites.signal(SOUTH, AGENT, "CONT");
+    sites.process(Role.agent(SOUTH)).signal("CONT");
     assertThat(user.runHere("region", "add", SOUTH, "--replace", "--force").err())
         .contains("has a running agent");
-    sites.stop(SOUTH, AGENT);
+    sites.stop(Role.agent(SOUTH));
     until(() -> user.runHere("region", "add", SOUTH, "--replace").exitCode() == 0);
     assertThat(user.runHere("account", "list").out()).contains("pull in south (disabled)");
     String line = user.here("region", "add", SOUTH, "--replace").path("command").asText();
     // The old machine returns before the new one has offered its store.
-    sites.launch(SOUTH, AGENT);
+    sites.launch(Role.agent(SOUTH));
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .untilAsserted(() -> assertThat(sites.log(SOUTH, AGENT)).contains("no access"));
+        .untilAsserted(
+            () -> assertThat(sites.process(Role.agent(SOUTH)).out()).contains("no access"));
 
     user.here(sites.on("new", line));
-    sites.start("new", AGENT);
+    sites.start(Role.agent("new"));
 
     awaitImage("web:1", SOUTH);
     awaitImage("local:1", SOUTH);
@@ -94,18 +95,18 @@ class MachineChangesIT {
   void theServerIsRestoredAtAnIpv6AddressAndTheSiteFollowsWithOneCommand() throws IOException {
     Path north = sites.directory(NORTH);
     SavedBackup backup = sites.backUp();
-    List.of(AGENT, "coordinator", "kafka").forEach(role -> sites.stop(NORTH, role));
-    sites.stop(SOUTH, AGENT);
+    sites.stop(Role.agent(NORTH), Role.COORDINATOR, Role.KAFKA);
+    sites.stop(Role.agent(SOUTH));
     Path old = Files.move(north, work.resolve("old"));
     Files.move(old.resolve("store"), Files.createDirectory(north).resolve("store"));
 
     String told =
         user.runHere(backup.restore("--host", "::1", "--dir", north.toString())).succeeded().out();
     String url = told.replaceFirst("(?s).* join '(\\S+)'.*", "$1");
-    sites.start(NORTH, "kafka", "coordinator", AGENT);
+    sites.start(Role.headOffice());
     sites.confirmRestore(url);
     user.here("join", url, "--dir", sites.directory(SOUTH).toString());
-    sites.start(SOUTH, AGENT);
+    sites.start(Role.agent(SOUTH));
 
     until(() -> user.get("/v1/agents").findValuesAsText("controlEndpoint").size() == 2);
     assertThat(user.get("/v1/agents").findValuesAsText("controlEndpoint"))

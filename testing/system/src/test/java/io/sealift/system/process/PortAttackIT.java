@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.broker.FreePort;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.tls.ShownCertificate;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -57,8 +59,8 @@ class PortAttackIT {
   void start(@TempDir Path directory) throws Exception {
     work = directory;
     sites = new JoinedSites(work, "127.0.0.1", "365d");
-    launch("kafka", "");
-    launch("coordinator", "SEALIFT_COORDINATOR_METRICS_PORT=" + metrics);
+    launch(Role.KAFKA, "");
+    launch(Role.COORDINATOR, "SEALIFT_COORDINATOR_METRICS_PORT=" + metrics);
     launchAgent();
     roles.forEach(role -> role.awaitLine(SealiftProcess.READY));
     api = sites.login().endpoint().getPort();
@@ -71,19 +73,20 @@ class PortAttackIT {
 
   private void launchAgent() throws IOException {
     launch(
-        "region-agent",
+        Role.agent(NORTH),
         "SEALIFT_AGENT_BLOCK_PORT=%d SEALIFT_AGENT_CONTROL_PORT=%d SEALIFT_AGENT_MANAGEMENT_PORT=%d"
             .formatted(block, control, management));
   }
 
-  private void launch(String role, String settings) throws IOException {
+  private void launch(Role role, String settings) throws IOException {
     String unit =
-        Files.readString(Path.of("../../deploy/dist/systemd/sealift-%s.service".formatted(role)));
+        Files.readString(
+            Path.of("../../deploy/dist/systemd/sealift-%s.service".formatted(role.command())));
     String memory = unit.replaceFirst("(?s).*SEALIFT_JAVA_OPTS=([^\"]*).*", "$1");
     String[] wrapper = ("env " + settings).trim().split(" ", -1);
     wrapper = Arrays.copyOf(wrapper, wrapper.length + 1);
     wrapper[wrapper.length - 1] = "_JAVA_OPTIONS=-XX:+ExitOnOutOfMemoryError " + memory;
-    roles.add(sites.launch(NORTH, role, wrapper));
+    roles.add(sites.launch(role, wrapper));
   }
 
   @BeforeEach
@@ -248,8 +251,8 @@ class PortAttackIT {
     String name = "disk-" + imports++;
     Path disk = DiskImages.write(work.resolve(name + ".raw"), 4, imports);
     Path back = work.resolve(name + ".back.raw");
-    sites.terminal().here("image", "import", disk.toString(), "--region", NORTH, "--name", name);
-    sites.terminal().here("image", "export", name, "--region", NORTH, "--output", back.toString());
+    sites.run("image", "import", disk.toString(), "--region", NORTH, "--name", name);
+    sites.run("image", "export", name, "--region", NORTH, "--output", back.toString());
     assertThat(back).hasSameBinaryContentAs(disk);
   }
 

@@ -14,6 +14,7 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.cluster.TopicRecords;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.kafka.AsyncApi;
 import java.io.IOException;
@@ -45,14 +46,14 @@ class ProducersIT {
   private static final String ADMINISTRATOR = "administrator";
 
   private Path work;
-  private RunningCluster cluster;
+  private TrialCluster cluster;
   private Terminal user;
   private Path disk;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     work = directory;
-    cluster = new RunningCluster(work.resolve("cluster"), work, "north,south,west");
+    cluster = TrialCluster.open(work.resolve("cluster"), work, "north,south,west");
     user = cluster.terminal();
     disk = DiskImages.write(work.resolve("disk.raw"), 12, 1);
     user.here("image", "import", disk.toString(), "--region=north", "--name=web");

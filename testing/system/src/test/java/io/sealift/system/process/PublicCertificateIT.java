@@ -8,6 +8,8 @@ import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.ShownCertificate;
 import io.sealift.security.tls.TlsCertificate;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -36,21 +38,18 @@ class PublicCertificateIT {
     try (JoinedSites sites = new JoinedSites(work, HOST, "365d")) {
       String init = "server init --region north --host " + HOST;
       Path live = work.resolve("live.pem");
-      sites
-          .terminal()
-          .here(
-              sites.on(
-                  JoinedSites.SERVER,
-                  "%s --set coordinator.tls-certificate=%s --set coordinator.tls-key=%s"
-                      .formatted(init, live, live)));
-      sites.terminal().here(sites.on(JoinedSites.SERVER, init));
-      sites.start(JoinedSites.SERVER, "kafka", "coordinator");
+      sites.run(
+          sites.on(
+              JoinedSites.SERVER,
+              "%s --set coordinator.tls-certificate=%s --set coordinator.tls-key=%s"
+                  .formatted(init, live, live)));
+      sites.run(sites.on(JoinedSites.SERVER, init));
+      sites.start(Role.KAFKA, Role.COORDINATOR);
       assertThat(sites.terminal().runHere("status", "--json").out())
           .contains("CERTIFICATE_UNUSABLE", "live.pem: there is no such file");
 
       URI api = sites.login().endpoint();
-      String login =
-          sites.terminal().here("account", "key-create", "administrator").path("login").asText();
+      String login = sites.run("account", "key-create", "administrator").path("login").asText();
       renew(live, api);
       renew(live, api);
       Terminal.runHere(Map.of(ClientSettings.LOGIN, login), "", "region", "list").succeeded();
@@ -61,8 +60,8 @@ class PublicCertificateIT {
       assertThat(sites.terminal().runHere("status", "--json").out())
           .contains("north")
           .doesNotContain("CERTIFICATE_");
-      sites.terminal().here(sites.on("south", sites.add("south")));
-      sites.terminal().here("join", api.toString(), "--dir", sites.directory("south").toString());
+      sites.join("south");
+      sites.run("join", api.toString(), "--dir", sites.directory("south").toString());
       Map<String, String> runner = new HashMap<>(sites.login().variables());
       runner.remove(ClientSettings.AUTHORITIES);
       runner.put(

@@ -3,6 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.TrialCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class RegionsIT {
   void aRegionIsAddedAndAnotherRemoved() throws IOException {
     Path directory = work.resolve("cluster");
     Path disk = DiskImages.write(work.resolve("disk.raw"), 3, 1);
-    try (RunningCluster cluster = new RunningCluster(directory, work, "a,b")) {
+    try (TrialCluster cluster = TrialCluster.open(directory, work, "a,b")) {
       Terminal terminal = cluster.terminal();
       String source =
           terminal
@@ -49,7 +50,7 @@ class RegionsIT {
     }
   }
 
-  private static void stop(RunningCluster cluster) {
+  private static void stop(TrialCluster cluster) {
     cluster.process().signal("TERM");
     assertThat(cluster.process().awaitExit()).isZero();
   }

@@ -7,6 +7,8 @@ import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,15 +68,15 @@ class RoleStartIT {
   @Order(1)
   void anAgentAndACoordinatorWaitForTheBrokerAndForItsName() throws Exception {
     Files.writeString(names(JoinedSites.SERVER), "");
-    SealiftProcess agent = launch(JoinedSites.SERVER, AGENT);
-    SealiftProcess coordinator = launch(JoinedSites.SERVER, "coordinator");
+    SealiftProcess agent = launch(Role.agent(JoinedSites.SERVER));
+    SealiftProcess coordinator = launch(Role.COORDINATOR);
     awaitLog(agent, UNKNOWN);
     awaitLog(coordinator, UNKNOWN);
     assertThat(agent.hasLine(SealiftProcess.READY)).as("ready without a view").isFalse();
 
     Files.writeString(names(JoinedSites.SERVER), KNOWN_NAMES);
     awaitLog(coordinator, "Connection refused");
-    sites.start(JoinedSites.SERVER, "kafka");
+    sites.start(Role.KAFKA);
 
     coordinator.awaitLine(SealiftProcess.READY);
     agent.awaitLine(SealiftProcess.READY);
@@ -88,7 +90,7 @@ class RoleStartIT {
     certifyShop(Instant.now().minus(Duration.ofDays(2)));
     Files.writeString(names, "");
 
-    SealiftProcess agent = launch(SHOP, AGENT);
+    SealiftProcess agent = launch(Role.agent(SHOP));
     agent.awaitLine(SealiftProcess.READY);
     assertShopServes();
 
@@ -99,8 +101,8 @@ class RoleStartIT {
 
     certifyShop(Instant.now());
     awaitLog(agent, JOINED);
-    sites.terminal().here("image", "verify", "web", "--region", SHOP);
-    sites.stop(SHOP, AGENT);
+    sites.run("image", "verify", "web", "--region", SHOP);
+    sites.stop(Role.agent(SHOP));
   }
 
   @Test
@@ -109,28 +111,28 @@ class RoleStartIT {
     Files.delete(names);
     assertThat(new ProcessBuilder("mkfifo", names.toString()).start().waitFor()).isZero();
 
-    SealiftProcess agent = launch(SHOP, AGENT);
+    SealiftProcess agent = launch(Role.agent(SHOP));
 
     Awaitility.await().atMost(ClusterClient.TIMEOUT).untilAsserted(this::assertShopServes);
     assertThat(agent.out()).doesNotContain(JOINED);
-    sites.stop(SHOP, AGENT);
+    sites.stop(Role.agent(SHOP));
     Files.delete(names);
   }
 
   @Test
   @Order(4)
   void theAgentOfARemovedRegionKeepsServingAlsoAfterARestart() throws Exception {
-    SealiftProcess agent = sites.launch(SHOP, AGENT);
+    SealiftProcess agent = sites.launch(Role.agent(SHOP));
     awaitLog(agent, JOINED);
 
-    sites.terminal().here("region", "remove", SHOP, "--force");
+    sites.run("region", "remove", SHOP, "--force");
 
     awaitLog(agent, "was removed from the cluster");
     assertShopServes();
-    sites.stop(SHOP, AGENT);
+    sites.stop(Role.agent(SHOP));
     assertThat(agent.awaitExit()).isZero();
 
-    SealiftProcess again = sites.launch(SHOP, AGENT);
+    SealiftProcess again = sites.launch(Role.agent(SHOP));
     again.awaitLine(SealiftProcess.READY);
     assertShopServes();
     assertThat(again.out()).containsOnlyOnce("Kafka gives no access").doesNotContain(JOINED);
@@ -141,13 +143,11 @@ class RoleStartIT {
     // On a busy machine, a new coordinator's first handshake can exceed the client's limit.
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .untilAsserted(() -> sites.terminal().here("region", "list"));
-    sites
-        .terminal()
-        .here(
-            sites.on(
-                SHOP,
-                sites.add(SHOP) + " --set kafka.bootstrap-servers=localhost:" + sites.kafkaPort()));
+        .untilAsserted(() -> sites.run("region", "list"));
+    sites.run(
+        sites.on(
+            SHOP,
+            sites.add(SHOP) + " --set kafka.bootstrap-servers=localhost:" + sites.kafkaPort()));
     // Hosts save the agent's address, so its ports must survive a restart.
     Path file = sites.directory(SHOP).resolve(AGENT + ".properties");
     Files.writeString(
@@ -155,10 +155,10 @@ class RoleStartIT {
         Files.readString(file)
             .replace("control-port = 0", "control-port = " + FreePort.any())
             .replace("block-port = 0", "block-port = " + FreePort.any()));
-    sites.start(SHOP, AGENT);
-    sites.terminal().here("image", "import", "--region", SHOP, "--name", "web", disk.toString());
+    sites.start(Role.agent(SHOP));
+    sites.run("image", "import", "--region", SHOP, "--name", "web", disk.toString());
     assertShopServes();
-    sites.stop(SHOP, AGENT);
+    sites.stop(Role.agent(SHOP));
   }
 
   /** Gives the agent a certificate for one day. */
@@ -174,17 +174,16 @@ class RoleStartIT {
   private void assertShopServes() throws IOException {
     Path copy = work.resolve("copy.raw");
     Files.deleteIfExists(copy);
-    sites.terminal().here("image", "export", "web", "--region", SHOP, "--output", copy.toString());
+    sites.run("image", "export", "web", "--region", SHOP, "--output", copy.toString());
     DiskImages.assertSame(copy, disk);
   }
 
-  private SealiftProcess launch(String machine, String role) {
+  private SealiftProcess launch(Role role) {
     return sites.launch(
-        machine,
         role,
         "env",
         "SEALIFT_KAFKA_BOOTSTRAP_SERVERS=%s:%d".formatted(BROKER, sites.kafkaPort()),
-        "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + names(machine));
+        "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + names(role.site()));
   }
 
   private static void awaitLog(SealiftProcess role, String text) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.SeparateRoles;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,10 +30,14 @@ class RolesIT {
   @TempDir Path work;
 
   @Test
-  void copiesOutliveAgentsThatLeaveACoordinatorAnAgentTheBrokerAndAFrozenAgent() {
+  void copiesOutliveAgentsThatLeaveACoordinatorAnAgentTheBrokerAndAFrozenAgent()
+      throws IOException {
     Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 5);
     try (SeparateRoles roles =
-        new SeparateRoles(work, List.of("a-1", "a-2", "b-1", "b-2"), List.of("b-3", "b-4"))) {
+        SeparateRoles.openWithStandby(
+            work,
+            List.of(Role.agent("a"), Role.agent("a", 2), Role.agent("b"), Role.agent("b", 2)),
+            List.of(Role.agent("b", 3), Role.agent("b", 4)))) {
       roles.awaitAgents();
       // A standby signs the tickets of an upload itself.
       String source =
@@ -41,10 +48,10 @@ class RolesIT {
               .asText();
 
       String drained = copyWhileAgentsLeave(roles, source);
-      roles.start("b-3");
+      roles.start(Role.agent("b", 3));
       copyWhileOthersAreKilledAndHeld(roles, source, disk);
 
-      Terminal terminal = roles.terminal();
+      Terminal terminal = roles.ownerTerminal();
       assertThat(terminal.here("image", "list").path("images")).hasSize(3);
       terminal.assertExportIsSame(drained, "b", disk);
     }
@@ -52,18 +59,19 @@ class RolesIT {
 
   /** Agents that are told to stop end what they have begun, and leave well within their grace. */
   private static String copyWhileAgentsLeave(SeparateRoles roles, String source) {
-    Terminal terminal = roles.terminal();
+    Terminal terminal = roles.ownerTerminal();
     JsonNode copy = copy(terminal, source, "b", "roles");
     String jobId = copy.path("jobId").asText();
     awaitMore(terminal, jobId, 0);
 
-    List<SealiftProcess> leaving = List.of(roles.process("b-1"), roles.process("a-1"));
+    List<SealiftProcess> leaving =
+        List.of(roles.process(Role.agent("b")), roles.process(Role.agent("a")));
     leaving.forEach(agent -> agent.signal("TERM"));
     unlimit(terminal, jobId);
 
     leaving.forEach(agent -> assertThat(agent.awaitExit()).as(agent.err()).isZero());
     String imageId = awaitImage(terminal, copy);
-    for (String agent : List.of("b-1", "b-2")) {
+    for (Role agent : List.of(Role.agent("b"), Role.agent("b", 2))) {
       // On a busy machine, an agent may warn at its start that it waits for Kafka.
       String log = roles.process(agent).out();
       assertThat(log.substring(log.indexOf("region agent ready")))
@@ -75,21 +83,22 @@ class RolesIT {
 
   private static void copyWhileOthersAreKilledAndHeld(
       SeparateRoles roles, String source, Path disk) {
-    Terminal terminal = roles.terminal();
+    Terminal terminal = roles.ownerTerminal();
     JsonNode copy = copy(terminal, source, "b=alias/acs/ecs", "service");
     String jobId = copy.path("jobId").asText();
 
     awaitMore(terminal, jobId, 0);
-    terminal = roles.killOwner();
+    roles.killOwner();
+    terminal = roles.ownerTerminal();
     long done = awaitMore(terminal, jobId, bytesDone(terminal, jobId));
-    roles.kill("b-2");
+    roles.kill(Role.agent("b", 2));
     done = awaitMore(terminal, jobId, done);
-    roles.kill("kafka");
-    roles.start("kafka");
+    roles.kill(Role.KAFKA);
+    roles.start(Role.KAFKA);
     awaitMore(terminal, jobId, done);
-    SealiftProcess frozen = roles.process("b-3");
+    SealiftProcess frozen = roles.process(Role.agent("b", 3));
     frozen.signal("STOP");
-    roles.start("b-4");
+    roles.start(Role.agent("b", 4));
     unlimit(terminal, jobId);
     String imageId = awaitImage(terminal, copy);
     frozen.signal("CONT");

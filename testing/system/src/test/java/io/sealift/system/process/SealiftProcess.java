@@ -56,7 +56,7 @@ public final class SealiftProcess implements AutoCloseable {
   }
 
   /** Starts the program through another one, for example {@code ip netns exec NAME}. */
-  static SealiftProcess startUnder(
+  public static SealiftProcess startUnder(
       List<String> wrapper, Path outputs, Map<String, String> environment, List<String> arguments) {
     return start(wrapper, outputs, environment, "", MAIN, arguments);
   }
@@ -163,7 +163,8 @@ public final class SealiftProcess implements AutoCloseable {
     return !lineOf(beginning).isEmpty();
   }
 
-  private String lineOf(String beginning) {
+  /** Returns the first line of standard output with this beginning, or an empty text. */
+  public String lineOf(String beginning) {
     return out().lines().filter(line -> line.startsWith(beginning)).findFirst().orElse("");
   }
 

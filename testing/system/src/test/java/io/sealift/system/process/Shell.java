@@ -2,12 +2,17 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.app.broker.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Runs programs of the machine that end soon. */
+/** Runs programs of the machine that end soon, and finds variables and ports for programs. */
 public final class Shell {
   private Shell() {}
 
@@ -28,6 +33,26 @@ public final class Shell {
   /** How it ended; 127 where there is no such program. */
   public static int exitCode(String... line) {
     return end(Map.of(), line).exitCode();
+  }
+
+  /** Returns the variables of a file with lines such as {@code NAME=value}. */
+  public static Map<String, String> variables(Path file) {
+    try (Stream<String> lines = Files.lines(file)) {
+      return lines
+          .map(line -> line.split("=", 2))
+          .filter(pair -> pair.length == 2)
+          .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, last) -> last));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static int freePort() {
+    try {
+      return FreePort.any();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static Ended end(Map<String, String> environment, String... line) {

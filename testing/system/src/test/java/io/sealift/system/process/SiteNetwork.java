@@ -4,6 +4,8 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +44,7 @@ ip address add $1/24 dev $0
         BRIDGE,
         SERVER_ADDRESS);
     sites = Optional.of(new JoinedSites(work, SERVER_ADDRESS, "365d"));
-    sites().start(JoinedSites.SERVER, "kafka", "coordinator");
+    sites().start(Role.KAFKA, Role.COORDINATOR);
   }
 
   JoinedSites sites() {
@@ -72,9 +74,8 @@ ip -n $0 neighbour add $3 lladdr 02:00:00:00:00:01 dev eth0
         BRIDGE,
         address,
         UNREACHABLE);
-    sites().terminal().here(sites().on(region, sites().add(region) + " --host " + address));
-    SealiftProcess agent =
-        sites().launch(region, "region-agent", "ip", "netns", "exec", port(region));
+    sites().run(sites().on(region, sites().add(region) + " --host " + address));
+    SealiftProcess agent = sites().launch(Role.agent(region), "ip", "netns", "exec", port(region));
     agent.awaitLine(SealiftProcess.READY);
     return agent;
   }

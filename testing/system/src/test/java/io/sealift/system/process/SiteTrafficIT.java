@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.ClientSettings;
 import io.sealift.system.cluster.ClusterClient;
+import io.sealift.system.harness.JoinedSites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,7 +64,7 @@ class SiteTrafficIT {
   }
 
   private void sealift(String line) {
-    sites.terminal().here(line.split(" ", -1));
+    sites.run(line.split(" ", -1));
   }
 
   private long sentFor(String name, String targets) throws IOException {

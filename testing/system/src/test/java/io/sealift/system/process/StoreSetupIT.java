@@ -6,6 +6,8 @@ import io.sealift.agent.testing.S3Server;
 import io.sealift.agent.testing.VaultServer;
 import io.sealift.app.broker.FreePort;
 import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,7 +114,7 @@ class StoreSetupIT {
       String init = "server init --host localhost --region north";
       assertThat(aws.runHere(sites.on("north", init + store)).out())
           .contains("Saved AWS_ACCESS_KEY_ID");
-      sites.start("north", "kafka", "coordinator", "region-agent");
+      sites.start(Role.headOffice());
       Terminal user = sites.terminal();
       Path disk = DiskImages.writeSparse(work.resolve("web.raw"), 1, 2, 1);
       String old =
@@ -129,9 +131,9 @@ class StoreSetupIT {
           "it is region north's store");
       assertThat(work.resolve("trial")).doesNotExist();
 
-      sites.stop("north", "region-agent");
+      sites.stop(Role.agent("north"));
       user.here(sites.on("north", init + keys));
-      sites.start("north", "region-agent");
+      sites.start(Role.agent("north"));
       awaitStatus(user, "S3, ok", "Vault, ok", "no limit", "1 older image (1 disk)", old);
       assertRefused(aws.runHere(sites.on("second", join + store)), "keys.vault.* settings");
       assertRefused(aws.runHere(sites.on("second", join + keys)), store);
@@ -139,8 +141,8 @@ class StoreSetupIT {
           withSecret("wrong").runHere(sites.on("second", join + store + keys)), "credentials");
       assertThat(sites.directory("second")).doesNotExist();
       joinAsTheManualSays(String.join(" ", sites.on("second", join + keys)));
-      sites.start("second", "region-agent");
-      sites.stop("north", "region-agent");
+      sites.start(Role.agent("second"));
+      sites.stop(Role.agent("north"));
 
       new Workplace(work, Map.of())
           .run(

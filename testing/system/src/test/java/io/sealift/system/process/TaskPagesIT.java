@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.TrialCluster;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,14 +25,14 @@ class TaskPagesIT {
   private static final Path DOCS = Path.of("../../docs");
   private static final String IMPORT = "sealift image import web.qcow2 --region north";
 
-  private final RunningCluster cluster;
+  private final TrialCluster cluster;
   private final Terminal terminal;
   private final Workplace administrator;
 
   TaskPagesIT(@TempDir Path work) throws IOException {
     requirePrograms("qemu-img");
     cluster =
-        new RunningCluster(work.resolve(".sealift"), work, "north,south,west,eu-hub,shop-1,shop-2");
+        TrialCluster.open(work.resolve(".sealift"), work, "north,south,west,eu-hub,shop-1,shop-2");
     terminal = cluster.terminal();
     administrator =
         new Workplace(work, Map.of()).withFile(cluster.directory().resolve("client.env"));
@@ -138,7 +139,8 @@ class TaskPagesIT {
       administrator.run(commands("guides/sites.md", section));
     }
 
-    assertThat(cluster.get("/v1/regions").findValuesAsText("via")).containsExactly("eu-hub");
+    assertThat(cluster.client().get("/v1/regions").findValuesAsText("via"))
+        .containsExactly("eu-hub");
     // The other pages need neither a hub nor a limit.
     terminal.here("region", "set", "shop-1", "--via", "none");
     terminal.here("region", "set", "south", "--max-rate", "none", "--during", "none");

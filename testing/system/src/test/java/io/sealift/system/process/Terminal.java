@@ -128,7 +128,7 @@ public final class Terminal {
   }
 
   /** A client of the cluster that this terminal's environment names now. */
-  ClusterClient client() {
+  public ClusterClient client() {
     try {
       return new ClusterClient(
           new ClusterFinder(environment).find(Optional.empty(), Optional.empty()).settings());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.system.cluster.FileTree;
+import io.sealift.system.harness.TrialCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ class TransferResumeIT {
   @Test
   void anImportAndAnExportGoOnWhereTheirKilledCommandsStopped() throws IOException {
     Path disk = DiskImages.write(work.resolve("disk.raw"), MEBIBYTES, 4);
-    try (RunningCluster cluster = new RunningCluster(work.resolve("cluster"), work, "a")) {
+    try (TrialCluster cluster = TrialCluster.open(work.resolve("cluster"), work, "a")) {
       Terminal terminal = cluster.terminal();
       String[] importing = {
         "image",
@@ -46,7 +47,7 @@ class TransferResumeIT {
       }
       JsonNode imported = terminal.run(importing).json();
       assertThat(imported.path("sentBytes").asLong()).isBetween(1L, dataBytes() - (40 << 20));
-      assertThat(cluster.get("/v1/images").path("images")).hasSize(1);
+      assertThat(cluster.client().get("/v1/images").path("images")).hasSize(1);
 
       Path output = work.resolve("exported.raw");
       String imageId = imported.path("imageId").asText();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.TrialCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +28,7 @@ class UpIT {
   void aClusterStopsAtASignalAndComesBackWithAllItHad() throws Exception {
     Path directory = parent.resolve("cluster");
     Path disk = DiskImages.write(parent.resolve("disk.raw"), 3, 1);
-    try (RunningCluster cluster = new RunningCluster(directory, outputs, "a,b")) {
+    try (TrialCluster cluster = TrialCluster.open(directory, outputs, "a,b")) {
       assertThat(cluster.process().out().lines()).hasSize(1);
       assertThat(cluster.process().err()).isEmpty();
       Path clientFile = directory.resolve("client.env");
@@ -49,19 +51,20 @@ class UpIT {
       Terminal terminal = cluster.terminal();
       String keyId = terminal.json("key", "create", "--region", "b").path("keyId").asText();
       terminal.json("image", "import", "--region", "a", "--name", "kept", disk.toString());
-      JsonNode images = cluster.get("/v1/images");
-      JsonNode jobs = cluster.get("/v1/jobs");
+      JsonNode images = cluster.client().get("/v1/images");
+      JsonNode jobs = cluster.client().get("/v1/jobs");
       assertThat(images.path("images")).hasSize(1);
 
       cluster.process().signal("TERM");
       assertThat(cluster.process().awaitExit()).isZero();
       assertThat(cluster.process().err()).isEmpty();
 
-      cluster.startAgain();
+      cluster.start(Role.ALL);
       assertThat(Files.readString(clientFile)).isEqualTo(clientSettings);
-      assertThat(cluster.get("/v1/images")).isEqualTo(images);
-      assertThat(cluster.get("/v1/jobs")).isEqualTo(jobs);
-      assertThat(cluster.get("/v1/keys/" + keyId).path("state").asText()).isEqualTo("ENABLED");
+      assertThat(cluster.client().get("/v1/images")).isEqualTo(images);
+      assertThat(cluster.client().get("/v1/jobs")).isEqualTo(jobs);
+      assertThat(cluster.client().get("/v1/keys/" + keyId).path("state").asText())
+          .isEqualTo("ENABLED");
       Path exported = parent.resolve("exported.raw");
       String imageId = images.path("images").path(0).path("imageId").asText();
       terminal.json("image", "export", imageId, "--region", "a", "--output", exported.toString());
@@ -72,7 +75,7 @@ class UpIT {
     }
   }
 
-  private void assertThatTheLoginHasTlsAndItsConsoleHasNone(RunningCluster cluster)
+  private void assertThatTheLoginHasTlsAndItsConsoleHasNone(TrialCluster cluster)
       throws IOException, InterruptedException {
     JsonNode ready = StrictJson.mapper().readTree(cluster.process().out());
     Terminal user =
@@ -115,8 +118,8 @@ class UpIT {
     Path second = parent.resolve("second");
     Path disk = DiskImages.write(parent.resolve("web.raw"), 3, 1);
     SavedBackup backup;
-    try (RunningCluster cluster = new RunningCluster(first, outputs, "a,b")) {
-      cluster.terminal().here("image", "import", "--region", "b", disk.toString());
+    try (TrialCluster cluster = TrialCluster.open(first, outputs, "a,b")) {
+      cluster.run("image", "import", "--region", "b", disk.toString());
       backup = SavedBackup.create(cluster.terminal(), cluster.process().out(), parent);
       cluster.process().signal("TERM");
       assertThat(cluster.process().awaitExit()).isZero();
@@ -132,13 +135,13 @@ class UpIT {
     assertThat(new Terminal(outputs, second).json(backup.restore()).findValuesAsText("part"))
         .contains("journal", "key-ring-a", "key-ring-b", "settings-a", "settings-b");
 
-    try (RunningCluster cluster = new RunningCluster(second, outputs, "a,b")) {
+    try (TrialCluster cluster = TrialCluster.open(second, outputs, "a,b")) {
       cluster.terminal().assertExportIsSame("web", "b", disk);
     }
     assertThat(first).doesNotExist();
 
     Path other = parent.resolve("other");
-    new RunningCluster(other, outputs, "c").close();
+    TrialCluster.open(other, outputs, "c").close();
     Terminal.Ended refused = new Terminal(outputs, other).run(backup.restore());
     assertThat(refused.exitCode()).isEqualTo(4);
     assertThat(refused.err()).contains("the backup is of another cluster");

@@ -3,6 +3,8 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.Role;
+import io.sealift.system.harness.SeparateRoles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +45,9 @@ class VersionsIT {
   @Test
   void theLatestVersionIsAlwaysInAllRegionsAndOnlyKeptVersionsStay() throws Exception {
     ExecutorService client = Executors.newSingleThreadExecutor();
-    try (SeparateRoles roles = new SeparateRoles(work, List.of("a-1", "b-1", "c-1"), List.of())) {
+    try (SeparateRoles roles =
+        SeparateRoles.openWithStandby(
+            work, List.of(Role.agent("a"), Role.agent("b"), Role.agent("c")), List.of())) {
       roles.awaitAgents();
       terminal = roles.standbyTerminal();
       importVersion(1);
@@ -88,23 +92,22 @@ class VersionsIT {
     try {
       if (version == 2) {
         // The engine still counts on this agent, so the copy starts and cannot end.
-        roles.kill("c-1");
+        roles.kill(Role.agent("c"));
         importVersion(version);
         Awaitility.await()
             .atMost(TIMEOUT)
             .until(() -> states(version).get("b"), "AVAILABLE"::equals);
         assertThat(latest()).isEqualTo(version - 1);
-        roles.start("c-1");
+        roles.start(Role.agent("c"));
         roles.awaitAgents();
         return;
       }
       importVersion(version);
       if (version % 4 == 0) {
-        roles.killOwner();
-        roles.restartCoordinator();
+        roles.start(roles.killOwner());
         terminal = roles.standbyTerminal();
       } else {
-        String agent = version == VERSIONS ? "a-1" : "b-1";
+        Role agent = version == VERSIONS ? Role.agent("a") : Role.agent("b");
         roles.kill(agent);
         roles.start(agent);
       }

@@ -55,10 +55,7 @@ public record Workplace(Path directory, Map<String, String> environment) {
   /** Returns the same place with the variables of a file, such as an access key. */
   public Workplace withFile(Path file) throws IOException {
     Map<String, String> more = new HashMap<>(environment);
-    Files.readAllLines(file).stream()
-        .map(line -> line.split("=", 2))
-        .filter(pair -> pair.length == 2)
-        .forEach(pair -> more.put(pair[0], pair[1]));
+    more.putAll(Shell.variables(file));
     return new Workplace(directory, more);
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.system.process;
 
-import static io.sealift.system.process.JoinedSites.SERVER;
+import static io.sealift.system.harness.JoinedSites.SERVER;
 import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,8 @@ import io.sealift.security.authority.RoleCertificate;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.fault.WallClocks;
+import io.sealift.system.harness.JoinedSites;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WrongClockIT {
-  private static final String AGENT = "region-agent";
   private static final String COORDINATOR = "coordinator";
-  private static final String KAFKA = "kafka";
   private static final String SHOP = "shop";
   private static final Duration JUMP = Duration.ofDays(400);
 
@@ -83,8 +83,8 @@ class WrongClockIT {
     startServer();
 
     eventually(() -> terminal.here("region", "list"));
-    terminal.here(sites.on(SHOP, sites.add(SHOP)));
-    launch(SHOP, AGENT).awaitLine(SealiftProcess.READY);
+    sites.join(SHOP);
+    launch(Role.agent(SHOP)).awaitLine(SealiftProcess.READY);
     assertCopies();
   }
 
@@ -143,7 +143,7 @@ class WrongClockIT {
   @ValueSource(ints = {-20_000, 4_000})
   @Order(4)
   void aServerThatStartsWithAWrongClockRecovers(int days) throws Exception {
-    List.of(AGENT, COORDINATOR, KAFKA).forEach(role -> sites.stop(SERVER, role));
+    sites.stop(Role.agent(SERVER), Role.COORDINATOR, Role.KAFKA);
     clocks.set(SERVER, Duration.ofDays(days));
     startServer();
 
@@ -160,16 +160,16 @@ class WrongClockIT {
    * A service manager would restart the broker until the coordinator has renewed its certificate.
    */
   private void startServer() {
-    SealiftProcess coordinator = launch(SERVER, COORDINATOR);
+    SealiftProcess coordinator = launch(Role.COORDINATOR);
     eventually(() -> assertThat(coordinator.out()).contains("waiting for Kafka"));
-    List.of(launch(SERVER, KAFKA), coordinator, launch(SERVER, AGENT))
+    List.of(launch(Role.KAFKA), coordinator, launch(Role.agent(SERVER)))
         .forEach(role -> role.awaitLine(SealiftProcess.READY));
   }
 
-  private SealiftProcess launch(String machine, String role) {
+  private SealiftProcess launch(Role role) {
     List<String> wrapper = new ArrayList<>(List.of("env"));
-    clocks.environment(machine).forEach((name, value) -> wrapper.add(name + "=" + value));
-    return sites.launch(machine, role, wrapper.toArray(String[]::new));
+    clocks.environment(role.site()).forEach((name, value) -> wrapper.add(name + "=" + value));
+    return sites.launch(role, wrapper.toArray(String[]::new));
   }
 
   private RoleCertificate certificate(String role) {

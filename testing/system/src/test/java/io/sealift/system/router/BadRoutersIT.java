@@ -4,6 +4,7 @@ import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.system.fault.WallClocks;
+import io.sealift.system.harness.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,11 +44,11 @@ class BadRoutersIT {
     routers.startOffice();
     routers.publish("web");
     routers.office("account key-create administrator >../key.login");
-    routers.net("site", SHOP, 2);
-    routers.net("narrow", SHOP, 1400);
-    routers.net("resolve", SHOP, DEAD, PUBLIC);
+    routers.command("site", SHOP, 2);
+    routers.command("narrow", SHOP, 1400);
+    routers.command("resolve", SHOP, DEAD, PUBLIC);
     routers.join(SHOP);
-    routers.net("site", RUNNER, 3);
+    routers.command("site", RUNNER, 3);
     routers.on(RUNNER, LOGIN);
     routers.background(GUEST_ROUTER, "boxes", "python3 '%s/boxes.py'".formatted(Routers.FILES));
     routers.awaitLog(GUEST_ROUTER, "boxes", "ready");
@@ -55,10 +56,10 @@ class BadRoutersIT {
 
   @AfterEach
   void repair() {
-    routers.net("repair", RUNNER);
-    routers.net("resolve", RUNNER, PUBLIC);
-    routers.net("repair", SHOP);
-    routers.net("narrow", SHOP, 1400);
+    routers.command("repair", RUNNER);
+    routers.command("resolve", RUNNER, PUBLIC);
+    routers.command("repair", SHOP);
+    routers.command("narrow", SHOP, 1400);
   }
 
   @Test
@@ -79,15 +80,15 @@ class BadRoutersIT {
 
   @Test
   void anImportCrossesANarrowLineToANameWithADeadFirstAddress() {
-    routers.net("narrow", RUNNER, 1280);
-    routers.net("resolve", RUNNER, DEAD, PUBLIC);
+    routers.command("narrow", RUNNER, 1280);
+    routers.command("resolve", RUNNER, DEAD, PUBLIC);
 
     routers.on(RUNNER, roundTrip("narrow"));
   }
 
   @Test
   void aRunnerImportsAndExportsThroughAProxy() {
-    routers.net("rule", RUNNER, "via drop");
+    routers.command("rule", RUNNER, "via drop");
 
     routers.on(
         RUNNER,
@@ -106,22 +107,22 @@ class BadRoutersIT {
 
   @Test
   void aSiteOnAVpnServesItsLan() {
-    routers.net("site", "vpn", 4);
-    routers.net("host", "pve", "vpn", 4);
-    routers.net("tunnel", Routers.OFFICE, "vpn");
-    routers.net("resolve", "vpn", "100.64.0.1");
+    routers.command("site", "vpn", 4);
+    routers.command("host", "pve", "vpn", 4);
+    routers.command("tunnel", Routers.OFFICE, "vpn");
+    routers.command("resolve", "vpn", "100.64.0.1");
     routers.join("vpn");
     routers.office("image copy web --to vpn --wait");
 
     routers.on("pve", LOGIN);
     routers.on("pve", "sealift image export web --region vpn -o web.raw; cmp web.raw ../web.raw");
-    routers.on("vpn", "kill -KILL $(cat region-agent.pid)");
+    routers.kill(Role.agent("vpn"));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"lan", "wan"})
   void theDoctorNamesLostPacketsInEitherDirection(String from) {
-    routers.net(
+    routers.command(
         "rule",
         SHOP,
         "via iifname %s meta l4proto tcp ct original proto-dst 9092 meta length gt 1100 drop"
@@ -133,7 +134,7 @@ class BadRoutersIT {
   @Test
   void aWaitingCopyNamesLostPackets() {
     routers.publish("mail");
-    routers.net("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
+    routers.command("rule", SHOP, "via tcp sport { 9102, 9103 } meta length gt 1100 drop");
     routers.office("image copy mail --to shop");
 
     Awaitility.await()
@@ -145,17 +146,17 @@ class BadRoutersIT {
   @Test
   void anAgentLogsThatALoginPageAnswersForKafka() {
     routers.on(RUNNER, routers.joinLine("guest"));
-    routers.net("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
-    routers.start(RUNNER, "region-agent");
+    routers.command("rule", RUNNER, "pre iifname lan tcp dport 9092 redirect to :8000");
+    routers.launch(Role.agent(RUNNER));
 
     routers.awaitLog(RUNNER, "region-agent", OTHER);
-    routers.on(RUNNER, "kill -KILL $(cat region-agent.pid)");
+    routers.kill(Role.agent(RUNNER));
   }
 
   @Test
   void aLoginPageIsNamed() {
     String join = routers.joinLine("lobby") + "-2";
-    routers.net("rule", RUNNER, "pre iifname lan tcp dport 8080 redirect to :8000");
+    routers.command("rule", RUNNER, "pre iifname lan tcp dport 8080 redirect to :8000");
 
     assertThat(routers.failing(RUNNER, join)).contains(OTHER);
     assertThat(routers.failing(RUNNER, "sealift doctor")).contains(OTHER);
@@ -173,14 +174,14 @@ class BadRoutersIT {
 
   @Test
   void aBoxThatAcceptsEveryConnectionIsNamed() {
-    routers.net("rule", RUNNER, "pre iifname lan ip protocol tcp redirect to :8001");
+    routers.command("rule", RUNNER, "pre iifname lan ip protocol tcp redirect to :8001");
 
     assertThat(routers.failing(RUNNER, "sealift doctor")).contains(OTHER, "every port");
   }
 
   @Test
   void anImportNamesALoginPageAtTheBlockPort() {
-    routers.net("rule", RUNNER, "pre iifname lan tcp dport 9103 redirect to :8000");
+    routers.command("rule", RUNNER, "pre iifname lan tcp dport 9103 redirect to :8000");
     routers.on(RUNNER, "head -c 1M /dev/urandom >held.raw");
     routers.background(
         RUNNER, "import", "sealift image import held.raw --region north --name held");

@@ -25,9 +25,9 @@ class IdleRoutersIT {
     try (Routers routers = new Routers(work)) {
       routers.startOffice();
       routers.publish("web");
-      routers.net("site", NORMAL, 2);
-      routers.net("site", FORGETFUL, 3);
-      routers.net("forget", FORGETFUL, 30);
+      routers.command("site", NORMAL, 2);
+      routers.command("site", FORGETFUL, 3);
+      routers.command("forget", FORGETFUL, 30);
       routers.join(NORMAL);
       routers.join(FORGETFUL);
       pass(UNTIL_REST);
@@ -52,7 +52,7 @@ class IdleRoutersIT {
   }
 
   private static double megabytesAMonth(Routers routers, String site) {
-    return Double.parseDouble(routers.net("bytes", site))
+    return Double.parseDouble(routers.command("bytes", site))
         / 1e6
         * Duration.ofDays(30).dividedBy(WINDOW);
   }

@@ -4,6 +4,8 @@ import static io.sealift.testing.Prerequisites.assumeMachine;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.MachineCluster;
+import io.sealift.system.harness.Role;
 import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
@@ -12,58 +14,55 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
  * A cluster whose machines are behind real routers. The script {@code routers/net} explains them.
- * The head office's router forwards its ports, but not from the inside. Belongs to the test's
- * thread.
+ * The head office's router forwards its ports, but not from the inside.
  */
-final class Routers implements AutoCloseable {
+final class Routers extends MachineCluster {
   static final String OFFICE = "north";
   static final Path FILES = Path.of("src/test/resources/routers").toAbsolutePath();
   static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   private final Path work;
-  private final Process holder;
 
   /** Skips the test where namespaces or nftables are not allowed. */
   Routers(Path work) throws IOException {
+    super(prepareScript(work), work, TIMEOUT);
+    this.work = work;
+    assertThat(holder.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("open");
+  }
+
+  private static Path prepareScript(Path work) throws IOException {
     requirePrograms("ip", "nft", "python3");
     assumeMachine(
         Shell.exitCode("unshare", "--mount", "--net", "sh", "-c", "ip link && nft list tables")
             == 0,
         "routers need root, ip and nft");
-    this.work = work;
     SealiftProcess.install(work);
-    holder =
-        new ProcessBuilder(FILES + "/net", work.toString(), "open")
-            .redirectErrorStream(true)
-            .start();
-    assertThat(holder.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("open");
+    return FILES.resolve("net");
   }
 
   void startOffice() {
-    net("site", OFFICE, 1);
-    net(
+    command("site", OFFICE, 1);
+    command(
         "rule",
         OFFICE,
         "pre iifname wan ip daddr 10.215.1.2 tcp dport { 8080, 9092, 9102, 9103 } dnat to"
             + " 192.168.1.10");
     office("server init --host north.example --region north --dir site");
-    List.of("kafka", "coordinator", "region-agent").forEach(role -> start(OFFICE, role));
-    awaitLog(OFFICE, "region-agent", "ready agent");
+    launch(Role.KAFKA);
+    launch(Role.COORDINATOR);
+    start(Role.agent(OFFICE));
   }
 
   /** Joins a machine as the region of its name, and waits for its agent. */
   void join(String machine) {
     on(machine, joinLine(machine));
-    start(machine, "region-agent");
-    awaitLog(machine, "region-agent", "ready agent");
+    start(Role.agent(machine));
   }
 
   String joinLine(String region) {
@@ -77,12 +76,33 @@ final class Routers implements AutoCloseable {
   }
 
   /** The quick compiler halves the processor time of a role that does so little. */
-  void start(String machine, String role) {
+  void launch(Role role) {
     background(
-        machine,
-        role,
+        role.site(),
+        role.command(),
         "env JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 sealift %1$s --config site/%1$s.properties"
-            .formatted(role));
+            .formatted(role.command()));
+  }
+
+  @Override
+  public void start(Role... roles) {
+    Stream.of(roles).forEach(this::launch);
+    for (Role role : roles) {
+      awaitLog(role.site(), role.command(), role.isAgent() ? "ready agent" : "ready ");
+    }
+  }
+
+  @Override
+  public void stop(Role... roles) {
+    String line = "pid=$(cat %s.pid); kill $pid; while [ -e /proc/$pid/exe ]; do sleep 0.1; done";
+    Stream.of(roles).forEach(role -> on(role.site(), line.formatted(role.command())));
+  }
+
+  @Override
+  public void kill(Role... roles) {
+    for (Role role : roles) {
+      on(role.site(), "kill -KILL $(cat %s.pid)".formatted(role.command()));
+    }
   }
 
   void background(String machine, String name, String command) {
@@ -118,32 +138,15 @@ final class Routers implements AutoCloseable {
     return on(OFFICE, "sealift " + arguments);
   }
 
-  /** Runs shell commands, which must succeed, and returns their output. */
-  String on(String machine, String commands) {
-    String output = net("on", machine, commands);
+  @Override
+  public String on(String machine, String commands) {
+    String output = command("on", machine, commands);
     System.out.printf("%s$ %s%n%s", machine, commands, output);
     return output;
   }
 
-  /** The same for a command that must fail. */
+  /** Runs a command that must fail. */
   String failing(String machine, String command) {
     return on(machine, "! " + command);
-  }
-
-  /** Runs a command of the script. */
-  String net(Object... arguments) {
-    return Shell.run(
-        Map.of(),
-        Stream.concat(
-                Stream.of("timeout", TIMEOUT.toSeconds(), FILES + "/net", work),
-                Stream.of(arguments))
-            .map(Object::toString)
-            .toArray(String[]::new));
-  }
-
-  @Override
-  public void close() throws IOException {
-    holder.getOutputStream().close();
-    holder.onExit().join();
   }
 }
