@@ -8,7 +8,6 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.CertificateFiles;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.harness.Role;
 import java.io.IOException;
@@ -45,16 +44,6 @@ final class Branch implements AutoCloseable {
       return principal.equals(Principals.agent(new RegionId(SOUTH)))
           ? KafkaSettings.of(Relay.HOST + ":" + port)
           : kafka.clientOf(principal);
-    }
-
-    @Override
-    public Optional<CertificateFiles> certificateOf(String principal) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<Path> authorities() {
-      return Optional.empty();
     }
 
     @Override

@@ -2,11 +2,9 @@ package io.sealift.system.cluster;
 
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.security.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /** A broker that hears everybody, and can be away for a while. */
 public final class ClearKafka implements TestKafka {
@@ -35,16 +33,6 @@ public final class ClearKafka implements TestKafka {
   @Override
   public KafkaSettings clientOf(String principal) {
     return KafkaSettings.of(bootstrapServers());
-  }
-
-  @Override
-  public Optional<CertificateFiles> certificateOf(String principal) {
-    return Optional.empty();
-  }
-
-  @Override
-  public Optional<Path> authorities() {
-    return Optional.empty();
   }
 
   @Override

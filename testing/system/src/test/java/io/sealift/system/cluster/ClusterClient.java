@@ -25,9 +25,9 @@ import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.TrustedAuthorities;
+import io.sealift.system.harness.Unchecked;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,7 +160,7 @@ public final class ClusterClient {
   }
 
   public JsonNode get(String path, Map<String, String> query) {
-    return unchecked(() -> raw("GET", path, query));
+    return Unchecked.get(() -> raw("GET", path, query));
   }
 
   /** Sends and returns plain JSON, so that the tests also fix the names that other clients use. */
@@ -172,22 +172,7 @@ public final class ClusterClient {
 
   /** Calls a route with the records of the API. */
   public <Q, A> A call(ApiRoute<Q, A> route, Q request) {
-    return unchecked(() -> rest.call(route, request));
-  }
-
-  private interface ApiCall<A> {
-    A run() throws IOException, InterruptedException;
-  }
-
-  private static <A> A unchecked(ApiCall<A> call) {
-    try {
-      return call.run();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    return Unchecked.get(() -> rest.call(route, request));
   }
 
   public JsonNode post(String path) throws IOException, InterruptedException {
@@ -363,6 +348,6 @@ public final class ClusterClient {
 
   /** Waits until the running agents have applied all changes, as commands do after a change. */
   public SitesJson awaitSites() {
-    return unchecked(() -> rest.call(RegionApi.LIST_SITES));
+    return Unchecked.get(() -> rest.call(RegionApi.LIST_SITES));
   }
 }

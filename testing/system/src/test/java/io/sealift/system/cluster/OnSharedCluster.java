@@ -1,5 +1,6 @@
 package io.sealift.system.cluster;
 
+import io.sealift.runtime.file.Directories;
 import io.sealift.system.harness.JvmCluster;
 import java.io.IOException;
 import java.lang.annotation.Documented;
@@ -9,10 +10,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Locale;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -71,11 +70,7 @@ public @interface OnSharedCluster {
       @Override
       public void close() throws IOException {
         cluster.close();
-        try (Stream<Path> files = Files.walk(directory)) {
-          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-            Files.delete(file);
-          }
-        }
+        Directories.delete(directory);
       }
     }
   }

@@ -1,11 +1,11 @@
 package io.sealift.system.cluster;
 
 import io.sealift.app.broker.FreePort;
+import io.sealift.system.harness.Unchecked;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -170,11 +170,7 @@ public final class Relay implements AutoCloseable {
   }
 
   private static void close(Closeable socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(socket::close);
   }
 
   @Override

@@ -14,10 +14,14 @@ public interface TestKafka extends AutoCloseable {
   KafkaSettings clientOf(String principal);
 
   /** The certificate that a role serves with, where the cluster has TLS. */
-  Optional<CertificateFiles> certificateOf(String principal);
+  default Optional<CertificateFiles> certificateOf(String principal) {
+    return Optional.empty();
+  }
 
   /** A file of those that clients of the cluster trust, where it has TLS. */
-  Optional<Path> authorities();
+  default Optional<Path> authorities() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

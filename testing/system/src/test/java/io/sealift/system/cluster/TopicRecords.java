@@ -3,8 +3,7 @@ package io.sealift.system.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.message.StrictJson;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.sealift.system.harness.Unchecked;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,10 +61,6 @@ public record TopicRecords(List<ConsumerRecord<String, byte[]>> records) {
   }
 
   private static JsonNode json(ConsumerRecord<String, byte[]> record) {
-    try {
-      return StrictJson.mapper().readTree(record.value());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> StrictJson.mapper().readTree(record.value()));
   }
 }

@@ -10,9 +10,8 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
+import io.sealift.system.harness.Unchecked;
 import io.sealift.system.process.DiskImages;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,10 +117,6 @@ final class ClusterUser {
         "--output",
         exported.getFileName().toString());
     DiskImages.assertSame(exported, disk);
-    try {
-      Files.delete(exported);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> Files.delete(exported));
   }
 }

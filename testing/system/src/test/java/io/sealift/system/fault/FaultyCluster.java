@@ -220,8 +220,7 @@ final class FaultyCluster implements AutoCloseable {
       SealiftProcess process = cluster.process(role);
       if (process.isAlive() && process.err().contains(ADVICE)) {
         log.note("%s asks for a restart: %s".formatted(role.name(), process.err().strip()));
-        process.signal("TERM");
-        int unused = process.awaitExit();
+        cluster.stop(role);
       }
     }
     start();

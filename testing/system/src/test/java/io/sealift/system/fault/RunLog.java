@@ -1,7 +1,7 @@
 package io.sealift.system.fault;
 
+import io.sealift.system.harness.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,11 +37,7 @@ final class RunLog {
 
   private synchronized String append(String what) {
     String line = String.format(Locale.ROOT, "%6.1f s  %s%n", seconds(), what);
-    try {
-      Files.writeString(file, line, StandardOpenOption.APPEND);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> Files.writeString(file, line, StandardOpenOption.APPEND));
     return line;
   }
 

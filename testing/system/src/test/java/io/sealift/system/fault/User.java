@@ -1,11 +1,10 @@
 package io.sealift.system.fault;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.system.harness.Unchecked;
 import io.sealift.system.process.DiskImages;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -148,11 +147,7 @@ final class User implements Runnable {
   }
 
   private static void delete(Path file) {
-    try {
-      Files.delete(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> Files.delete(file));
   }
 
   /** Runs a command until it has a result: what it was asked for, or a job that failed. */

@@ -3,15 +3,13 @@ package io.sealift.system.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.app.broker.FreePort;
 import io.sealift.client.ClientSettings;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.container.ComposePrometheus;
 import io.sealift.system.log.RoleLogs;
 import io.sealift.system.process.QuickStart;
-import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,12 +47,8 @@ public final class ComposeCluster implements Cluster {
   private final Map<String, URI> endpoints = new HashMap<>();
 
   private ComposeCluster() {
-    try {
-      this.files = Files.createDirectories(Path.of("target/compose-files"));
-      this.client = Files.createDirectories(Path.of("target/compose-client"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    files = Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-files")));
+    client = Unchecked.get(() -> Files.createDirectories(Path.of("target/compose-client")));
     Map<String, String> environment =
         new HashMap<>(
             Map.of(
@@ -78,7 +72,8 @@ public final class ComposeCluster implements Cluster {
                 "0"));
     // Brokers advertise their ports, so Docker cannot choose these.
     for (int broker = 1; broker <= 3; broker++) {
-      environment.put("SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Shell.freePort()));
+      environment.put(
+          "SEALIFT_KAFKA_PORT_" + broker, Integer.toString(Unchecked.get(FreePort::any)));
     }
     this.docker = new Docker(environment);
   }
@@ -381,11 +376,7 @@ public final class ComposeCluster implements Cluster {
   }
 
   private static void write(Path file, String text) {
-    try {
-      Files.writeString(file, text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(() -> Files.writeString(file, text));
   }
 
   /** Passes the logs to the check for errors. A container's log is deleted with the container. */

@@ -36,7 +36,6 @@ import io.sealift.system.cluster.TestKafka;
 import io.sealift.system.cluster.TopicRecords;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,7 +171,10 @@ public final class JvmCluster implements Cluster {
     try {
       start(Role.COORDINATOR);
       AllAtOnce.run(
-          REGIONS.stream().<Runnable>map(region -> () -> startFirstAgent(region.value())).toList());
+          REGIONS.stream()
+              .map(region -> Role.agent(region.value()))
+              .<Runnable>map(agent -> () -> Unchecked.run(() -> start(agent)))
+              .toList());
       if (options.relays) {
         relays = Optional.of(new Relays(new Relay(), new Relay()));
         stop(Role.agent(NORTH));
@@ -287,14 +289,6 @@ public final class JvmCluster implements Cluster {
           running.telemetry().close();
         });
     coordinator = Optional.empty();
-  }
-
-  private void startFirstAgent(String region) {
-    try {
-      start(Role.agent(region));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Starts an agent that gets this time to finish its tasks when it is stopped. */

@@ -1,7 +1,7 @@
 package io.sealift.system.process;
 
+import io.sealift.system.harness.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -62,11 +62,7 @@ final class Flood implements AutoCloseable {
   }
 
   private static void close(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(socket::close);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.harness.Unchecked;
 import io.sealift.system.log.RoleLogs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -175,14 +176,8 @@ public final class SealiftProcess implements AutoCloseable {
 
   /** The same for a process that may take longer. */
   public int awaitExit(Duration timeout) {
-    try {
-      assertThat(process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS))
-          .as("has ended; %s", err())
-          .isTrue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
+    boolean ended = Unchecked.get(() -> process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS));
+    assertThat(ended).as("has ended; %s", err()).isTrue();
     logs.forEach(RoleLogs::finish);
     return process.exitValue();
   }
@@ -195,16 +190,8 @@ public final class SealiftProcess implements AutoCloseable {
 
   /** Sends a signal by its short name, as {@code TERM}, unless the process has ended by itself. */
   public void signal(String name) {
-    try {
-      int code =
-          new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
-      assertThat(code == 0 || !process.isAlive()).as("kill -%s works", name).isTrue();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
+    int code = Shell.exitCode("sh", "-c", "kill -" + name + " " + process.pid());
+    assertThat(code == 0 || !process.isAlive()).as("kill -%s works", name).isTrue();
   }
 
   /** The most resident memory that the process has had, as Linux reports it. */
@@ -248,11 +235,7 @@ public final class SealiftProcess implements AutoCloseable {
   }
 
   private static String read(Path file) {
-    try {
-      return Files.readString(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.readString(file));
   }
 
   @Override

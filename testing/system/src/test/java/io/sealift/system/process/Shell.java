@@ -2,7 +2,7 @@ package io.sealift.system.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.app.broker.FreePort;
+import io.sealift.system.harness.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,9 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Runs programs of the machine that end soon, and finds variables and ports for programs. */
+/** Runs programs of the machine that end soon, and reads variables for programs. */
 public final class Shell {
   private Shell() {}
 
@@ -37,22 +36,10 @@ public final class Shell {
 
   /** Returns the variables of a file with lines such as {@code NAME=value}. */
   public static Map<String, String> variables(Path file) {
-    try (Stream<String> lines = Files.lines(file)) {
-      return lines
-          .map(line -> line.split("=", 2))
-          .filter(pair -> pair.length == 2)
-          .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, last) -> last));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  public static int freePort() {
-    try {
-      return FreePort.any();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Unchecked.get(() -> Files.readAllLines(file)).stream()
+        .map(line -> line.split("=", 2))
+        .filter(pair -> pair.length == 2)
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, last) -> last));
   }
 
   private static Ended end(Map<String, String> environment, String... line) {
