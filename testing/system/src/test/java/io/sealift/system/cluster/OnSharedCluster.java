@@ -1,5 +1,7 @@
 package io.sealift.system.cluster;
 
+import io.sealift.runtime.file.Directories;
+import io.sealift.system.harness.JvmCluster;
 import java.io.IOException;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -8,10 +10,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Locale;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -56,11 +56,11 @@ public @interface OnSharedCluster {
     private static final class Started implements AutoCloseable {
       private final Path directory = Files.createTempDirectory("shared-cluster");
       private final SecuredKafka kafka;
-      private final InProcessCluster cluster;
+      private final JvmCluster cluster;
 
       Started() throws IOException, InterruptedException, TimeoutException {
         kafka = new SecuredKafka(directory.resolve("secured"), "north,south,west");
-        cluster = InProcessCluster.startWithOlderVersions(kafka, directory.resolve("cluster"));
+        cluster = JvmCluster.with().kafka(kafka).olderVersions().open(directory.resolve("cluster"));
       }
 
       SharedCluster withAccount(String account) {
@@ -70,11 +70,7 @@ public @interface OnSharedCluster {
       @Override
       public void close() throws IOException {
         cluster.close();
-        try (Stream<Path> files = Files.walk(directory)) {
-          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-            Files.delete(file);
-          }
-        }
+        Directories.delete(directory);
       }
     }
   }

@@ -1,11 +1,11 @@
 package io.sealift.system.cluster;
 
 import io.sealift.app.broker.FreePort;
+import io.sealift.system.harness.Unchecked;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * advertises {@link #HOST}, where the relay listens on the same port. Thread-safe.
  */
 public final class Relay implements AutoCloseable {
-  static final String HOST = "127.0.0.2";
+  public static final String HOST = "127.0.0.2";
 
   private static final int BUFFER_BYTES = 64 << 10;
 
@@ -45,12 +45,12 @@ public final class Relay implements AutoCloseable {
   }
 
   /** Listens on a port that is free on both addresses. */
-  Relay() throws IOException {
+  public Relay() throws IOException {
     this(FreePort.any());
   }
 
   /** Stands before a server that listens on this port of the loopback address. */
-  Relay(int port) throws IOException {
+  public Relay(int port) throws IOException {
     this.port = port;
     server.bind(new InetSocketAddress(HOST, port));
     start(this::accept);
@@ -72,7 +72,7 @@ public final class Relay implements AutoCloseable {
     disconnect();
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
@@ -170,11 +170,7 @@ public final class Relay implements AutoCloseable {
   }
 
   private static void close(Closeable socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Unchecked.run(socket::close);
   }
 
   @Override

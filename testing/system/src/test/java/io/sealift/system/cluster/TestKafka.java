@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The broker of a test, how each role reaches it, and with which certificates roles serve. */
-interface TestKafka extends AutoCloseable {
+public interface TestKafka extends AutoCloseable {
   /** Where it is reached. */
   String bootstrapServers();
 
@@ -14,10 +14,14 @@ interface TestKafka extends AutoCloseable {
   KafkaSettings clientOf(String principal);
 
   /** The certificate that a role serves with, where the cluster has TLS. */
-  Optional<CertificateFiles> certificateOf(String principal);
+  default Optional<CertificateFiles> certificateOf(String principal) {
+    return Optional.empty();
+  }
 
   /** A file of those that clients of the cluster trust, where it has TLS. */
-  Optional<Path> authorities();
+  default Optional<Path> authorities() {
+    return Optional.empty();
+  }
 
   @Override
   void close();
