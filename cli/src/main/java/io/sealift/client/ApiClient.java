@@ -164,7 +164,12 @@ public final class ApiClient {
     return send(route, Map.of());
   }
 
-  /** Calls a route. A repeatable one is repeated while the coordinator is away. */
+  /**
+ * Calls a route. An idempotent one is retried while the coordinator is unavailable.
+ *
+ * @throws RestFailure if the coordinator refuses; callers decide by its code and reason
+ * @throws NoCoordinatorException if no coordinator answers
+ */
   public <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
     return send(route, request instanceof ListFilter filter ? filter.parameters() : request);
   }

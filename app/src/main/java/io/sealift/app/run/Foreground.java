@@ -1,5 +1,6 @@
 package io.sealift.app.run;
 
+import io.sealift.security.cipher.AeadEngine;
 import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
@@ -15,10 +16,13 @@ public final class Foreground {
   private Foreground() {}
 
   /**
-   * Chooses the logging configuration, unless the user has named one. It also applies to existing
-   * loggers: the checks before a start may have created some.
-   */
-  public static void logTo(String configuration) {
+ * Prepares this process for a service, before the service starts.
+ *
+ * @param configuration a Logback resource, used unless the user has named one. It also applies to existing loggers, because the checks before a start may have created some
+ */
+public static void prepare(String configuration) {
+// A service may encrypt for the first time while it stops, for example a backup.
+AeadEngine.registerShutdownHook();
     // Java's own handler bypasses the log, and so 'region logs' and the report of the doctor.
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, defect) ->

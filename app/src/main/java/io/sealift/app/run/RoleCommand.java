@@ -54,7 +54,7 @@ abstract class RoleCommand extends Subcommand {
     }
     System.setProperty(
         "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
-    Foreground.logTo("logback-role.xml");
+    Foreground.prepare("logback-role.xml");
     Started started = start(values);
     printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());

@@ -66,7 +66,7 @@ final class ClusterStart {
       System.setProperty("sealift.logs", logs.toString());
       Runnable onLocked =
           () -> {
-            Foreground.logTo("logback-cluster.xml");
+            Foreground.prepare("logback-cluster.xml");
             starting.set();
             login.ifPresent(TrialLogin::begin);
           };

@@ -1,5 +1,6 @@
 package io.sealift.security.cipher;
 
+import org.bouncycastle.util.dispose.DisposalDaemon;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 import org.bouncycastle.crypto.NativeServices;
 
@@ -46,4 +47,11 @@ public enum AeadEngine {
         ? BOUNCY_CASTLE_NATIVE
         : JDK;
   }
+
+/**
+ * Keeps the ciphers usable while the JVM shuts down. BouncyCastle adds a shutdown hook at its first native call, and that fails once the shutdown has begun.
+ */
+public static void registerShutdownHook() {
+var unused = new DisposalDaemon(); // Its static initializer adds the hook.
+}
 }
