@@ -71,7 +71,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /** Returns the list of the access keys and the lists of all names. */
-  public static List<Revocations> all(ClusterState state) {
+  public static List<Revocations> all(Entities state) {
     return List.copyOf(state.all(Revocations.class, KIND));
   }
 
