@@ -47,13 +47,17 @@ final class ClassTraining {
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /** The records of other commands, and the classes that a refused transfer does not reach. */
+  /** Matches the classes that the training does not reach, and that are therefore loaded by name. */
   private static final String FURTHER_CLASSES =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
 
   private ClassTraining() {}
 
-  /** Runs the commands, and fails when one of them ends in another way than it should. */
+  /** Runs the commands, and fails when one of them ends in another way than it should. 
+ * @throws IllegalStateException if a command ends unexpectedly
+ * @throws ClassNotFoundException if a class of Sealift's jars cannot be loaded
+ * @throws GeneralSecurityException if TLS cannot be set up for the sample agent
+ */
   public static void main(String[] arguments)
       throws IOException, GeneralSecurityException, ClassNotFoundException {
     try (ServerSocket coordinator =

@@ -41,7 +41,12 @@ public final class SavedContexts {
     this.contexts = contexts;
   }
 
-  /** Reads the contexts of the user with this environment. */
+  /**
+   * Reads the contexts of the user with this environment.
+   *
+   * @throws CommandFailure with {@code FAILED} if the file is unreadable, damaged or too new, or
+   *     {@code REFUSED} if root must not trust it
+   */
   public static SavedContexts of(Map<String, String> environment) throws CommandFailure {
     Optional<Path> file = directory(environment).map(own -> own.resolve("contexts.json"));
     SortedMap<String, Map<String, String>> contexts = new TreeMap<>();
@@ -90,7 +95,11 @@ public final class SavedContexts {
     return Collections.unmodifiableSortedMap(contexts);
   }
 
-  /** The variables of a context that must exist. */
+  /**
+   * The variables of a context that must exist.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public Map<String, String> variables(String name) throws CommandFailure {
     Map<String, String> variables = contexts.get(name);
     if (variables == null) {
@@ -104,7 +113,10 @@ public final class SavedContexts {
     return variables;
   }
 
-  /** The cluster's host, or its host and port if another cluster is saved under the host. */
+  /**
+   * Returns the default context name: the host, or host and port if another cluster is saved under
+   * that name.
+   */
   public String nameFor(ClientSettings settings) {
     URI endpoint = settings.endpoint();
     Map<String, String> saved = contexts.get(endpoint.getHost());
@@ -131,13 +143,21 @@ public final class SavedContexts {
             settings.endpoint(), new AccessKey(id, secret), settings.authorities());
   }
 
-  /** Adds or replaces a context, and makes it the current one. */
+  /**
+   * Adds or replaces a context, and makes it the current one.
+   *
+   * @throws CommandFailure with {@code USAGE} if there is no home directory
+   */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(Optional.of(name));
   }
 
-  /** Adds or replaces a context. It becomes the current one only if there is none. */
+  /**
+   * Adds or replaces a context. It becomes the current one only if there is none.
+   *
+   * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
+   */
   public void saveBeside(String name, ClientSettings settings) throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(current.or(() -> Optional.of(name)));
@@ -148,6 +168,7 @@ public final class SavedContexts {
    * context may take the place of a trial that was deleted.
    *
    * @return the context's name
+   * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
    */
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
@@ -178,13 +199,21 @@ public final class SavedContexts {
     return ClusterFinder.namedDirectory(contexts.getOrDefault(name, Map.of()));
   }
 
-  /** Makes a context the current one. */
+  /**
+   * Makes a context the current one.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public void use(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     write(Optional.of(name));
   }
 
-  /** Deletes a context with its access key. */
+  /**
+   * Deletes a context with its access key.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
+   */
   public void delete(String name) throws IOException, CommandFailure {
     Map<String, String> unused = variables(name);
     contexts.remove(name);

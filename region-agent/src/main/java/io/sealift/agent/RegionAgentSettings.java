@@ -51,12 +51,16 @@ public record RegionAgentSettings(
     return withLimits(limits.withStopGrace(Duration.ZERO));
   }
 
-  /** Returns the place of the region's store, and counts its requests. The caller must close it. */
+  /** Returns the place of the region's store, and counts its requests. The caller must close it. 
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
     return storeLocation(storeDirectory, bucket, meters);
   }
 
-  /** For a command that has only these settings. */
+  /** Returns the store's location, for a command that has no complete agent settings and no metrics.
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
       throws StoreException {
     return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());
@@ -115,7 +119,7 @@ public record RegionAgentSettings(
       Duration stallTimeout,
       Duration restAfter)
       implements RegionAgentSettingsLimitsBuilder.With {
-    /** Kafka or other programs may use the same disk. */
+    /** Bytes to leave free by default, because Kafka or other programs may use the store's disk. */
     public static final long DEFAULT_STORE_RESERVE = 256 << 20;
 
     private static final int MAX_SLOTS = 64;

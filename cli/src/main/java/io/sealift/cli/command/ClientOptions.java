@@ -27,7 +27,7 @@ public final class ClientOptions implements ProgramName.TrialOption {
 
   private Optional<Path> trial = Optional.empty();
 
-  /** Finds the cluster that the command works with. A wait for its start goes to the notes. */
+  /** Finds the cluster that the command works with. Prints a note while it waits for the cluster to start. */
   ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
       throws CommandFailure, InterruptedException {
     ClusterFinder.Cluster found =
@@ -42,7 +42,9 @@ public final class ClientOptions implements ProgramName.TrialOption {
     return trial;
   }
 
-  /** Finds the access key alone, for commands that call no coordinator. */
+  /** Finds the access key alone, for commands that call no coordinator. 
+ * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown context
+ */
   public AccessKey accessKey(Map<String, String> environment)
       throws CommandFailure, InterruptedException {
     return new ClusterFinder(environment)

@@ -8,36 +8,43 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
 /**
- * The plain bytes of a disk, which can be read block by block and in any order. A disk fails on
- * damage, and never answers zeros for it. Used by one thread at a time.
+ * The plain bytes of a disk, which can be read block by block and in any order. Reading damaged data throws an exception, and never returns zeros. Used by one thread at a time.
  */
 public interface Disk extends AutoCloseable {
   SnapshotGeometry geometry();
 
-  /** At most this many bytes are in blocks with data. Reads no block. */
+  /** Returns an upper bound for the size of all blocks that hold data. Reads no block. */
   long maxDataBytes();
 
-  /** Returns the blocks of a segment that hold data. All others are zeros. */
+  /** Returns the blocks of a segment that hold data. All others are zeros. 
+ * @throws FailureException as {@link #read} does
+ */
   Blocks dataBlocks(int segment) throws FailureException;
 
-  /** Reads any block of the disk into the start of the array, and returns its length. */
+  /** Reads any block of the disk into the start of the array, and returns its length. 
+ * @throws FailureException for example with {@code SOURCE_CORRUPT} if a stored block is damaged, or with {@code FILE_REFUSED} if the user's file cannot be read
+ */
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
-   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it.
-   */
+   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it. 
+ * @throws FailureException as {@link #read} does
+ */
   default int readFrame(int segment, int block, byte[] into) throws FailureException {
     return read(segment, block, into);
   }
 
-  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. */
+  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. 
+ * @throws FailureException as {@link #read} does
+ */
   default BlockHashes hashes(int segment) throws FailureException {
     return readHashes(segment, (plain, length) -> {});
   }
 
   /**
-   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader.
-   */
+   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader. 
+ * @throws FailureException as {@link #read} does
+ */
   default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)
       throws FailureException {
     Blocks blocks = dataBlocks(segment);
@@ -52,14 +59,16 @@ public interface Disk extends AutoCloseable {
     return new BlockHashes(blocks, hashes.array());
   }
 
-  /** Returns those of the wanted blocks that this disk may have at the same place. */
+  /** Returns those of the wanted blocks that this disk may have at the same place. 
+ * @throws FailureException as {@link #read} does
+ */
   default Blocks candidates(BlockHashes wanted) throws FailureException {
     return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
   }
 
   /** Whether the first {@code length} bytes are all zero. */
   static boolean isZero(byte[] bytes, int length) {
-    // They are if the first one is zero, and they equal themselves shifted by one byte.
+    // All bytes are zero if the first one is zero, and each byte equals the next one.
     return length == 0 || (bytes[0] == 0 && Arrays.equals(bytes, 0, length - 1, bytes, 1, length));
   }
 

@@ -38,17 +38,15 @@ public final class AwaitedRegions {
    * there can miss a version.
    */
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
-    return Region.of(state, region)
-        .filter(found -> found.status() == Region.Status.ADDED && found.replacedAt().isEmpty())
-        .filter(
-            any ->
-                RegionStore.of(state, region).isEmpty()
-                    && state.images().in(region).stream().noneMatch(Image::isFinished))
-        .map(Region::region)
-        .or(
-            () ->
-                RegionSettings.of(state, region)
-                    .via()
-                    .flatMap(hub -> unjoinedOnRouteTo(state, hub)));
+    boolean isAdded =
+        Region.of(state, region)
+            .filter(found -> found.status() == Region.Status.ADDED && found.replacedAt().isEmpty())
+            .isPresent();
+    if (isAdded
+        && RegionStore.of(state, region).isEmpty()
+        && state.images().in(region).stream().noneMatch(Image::isFinished)) {
+      return Optional.of(region);
+    }
+    return RegionSettings.of(state, region).via().flatMap(hub -> unjoinedOnRouteTo(state, hub));
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * The last report of a host that follows an image.
  *
- * @param account the host's own; the name may be shared with it
+ * @param account the host's account; the followed name may belong to another account that shares it
  * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
  */
 public record Follower(NameId nameId, AccountId account, HostReport report, Instant heardAt)
@@ -39,7 +39,8 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
   }
 
   /**
-   * Returns the command that makes a new machine follow in the same way, as far as a report tells.
+   * Returns the {@code image follow} command that sets a new machine up like this host. It has
+   * placeholders for the options that a report does not contain.
    */
   public Remedy repetition() {
     String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
@@ -57,12 +58,15 @@ public record Follower(NameId nameId, AccountId account, HostReport report, Inst
         "after the join, repeat there with your --trust and other options", "image follow", words);
   }
 
-  /** About the size of its record in a backup, before compression. */
+  /** Returns the approximate size of this record in a backup, before compression. */
   public long bytes() {
     return StrictJson.bytes(report).length;
   }
 
-  /** The {@code EngineTime} up to which its reports could arrive. */
+  /**
+   * Returns the {@code EngineTime} up to which the host's reports could arrive: when its site went
+   * offline, or else the last clock reading.
+   */
   public Instant knownUntil(Entities state) {
     return RegionAbsence.of(state, report.region())
         .map(RegionAbsence::since)

@@ -19,9 +19,9 @@ public record Region(RegionId region, int generation, Status status, Optional<In
 
   /** How the region was added, or that it was removed. */
   public enum Status {
-    /** By the setting {@code regions}. */
+    /** Added by the setting {@code regions}. */
     CONFIGURED,
-    /** By an administrator. */
+    /** Added by an administrator's command. */
     ADDED,
     REMOVED
   }
@@ -64,13 +64,17 @@ public record Region(RegionId region, int generation, Status status, Optional<In
     return new Region(region, generation, Status.REMOVED, Optional.empty());
   }
 
-  /** The region for a new machine. The certificates of the old one open nothing. */
+  /**
+   * Returns the region with a higher generation, which invalidates the old machine's certificates.
+   */
   public Region replaced(int lowestGeneration, Instant now) {
     return new Region(
         region, Math.max(lowestGeneration, generation + 1), Status.ADDED, Optional.of(now));
   }
 
-  /** The Kafka user of its agents, which is the common name of their certificates. */
+  /**
+   * Returns the Kafka user of the region's agents, which is the common name of their certificates.
+   */
   public String principal() {
     return Principals.agent(region, generation);
   }

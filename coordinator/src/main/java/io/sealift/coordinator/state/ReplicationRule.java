@@ -68,7 +68,7 @@ public record ReplicationRule(
     keepIn = Collections.unmodifiableMap(new TreeMap<>(keepIn));
   }
 
-  /** A region, and the key of its later copies. */
+  /** A region of the rule, and the key that encrypts the rule's future copies there. */
   public record Target(RegionId region, KeyReference keyReference) {}
 
   /** Returns the rule's key that has made a signature. */
@@ -92,7 +92,7 @@ public record ReplicationRule(
     return regions(ofCluster).stream().filter(region -> !optional.contains(region)).toList();
   }
 
-  /** Empty if the region keeps all versions. */
+  /** Returns how many released versions the region keeps; empty if it keeps all. */
   public Optional<Integer> keep(RegionId region) {
     return Optional.ofNullable(keepIn.get(region)).or(() -> keep);
   }

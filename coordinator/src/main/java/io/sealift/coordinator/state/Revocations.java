@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 public record Revocations(Optional<NameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";
 
-  /** For each kind. A site downloads the whole list at each change. */
+  /** The most entries of each kind, because a site downloads the whole list at each change. */
   public static final int MOST = 64;
 
-  /** What was revoked. */
+  /** The type of the revoked object. */
   public enum Kind {
     ACCESS_KEY,
     SHARE,
@@ -54,7 +54,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /**
-   * A site's proof that has changed something.
+   * Records that a site's signed list has brought back a revocation which the journal had lost.
    *
    * @param subject as {@code confirm-restore} lists it
    * @param journal the {@link JournalRevision#journal} that took the proof
@@ -70,11 +70,15 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     return state.find(Revocations.class, none.key()).orElse(none);
   }
 
+  /** Returns the list of the access keys and the lists of all names. */
+  public static List<Revocations> all(Entities state) {
+    return List.copyOf(state.all(Revocations.class, KIND));
+  }
+
   /** Returns the entries that sites have brought back since the last restore. */
-  public static Stream<Entry> recovered(Entities state) {
+  public Stream<Entry> recovered(Entities state) {
     long journal = JournalRevision.journal(state);
-    return state.all(Revocations.class, KIND).stream()
-        .flatMap(list -> list.entries.stream())
+    return entries.stream()
         .filter(entry -> entry.recovery.isPresent() && entry.recovery.get().journal == journal);
   }
 
@@ -88,7 +92,8 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   }
 
   /**
-   * Puts an entry in place of its subject's one. In a full list, the oldest of its kind drops out.
+   * Adds an entry, and replaces any other one about the same subject. In a full list, the oldest of
+   * its kind drops out.
    */
   public Revocations with(Entry added) {
     List<Entry> all = new ArrayList<>(entries);
@@ -110,7 +115,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     return StrictJson.text(new Revocations(name, shown));
   }
 
-  /** Reads what {@link #text} writes. Empty if this release cannot read it. */
+  /** Parses the output of {@link #text}. Empty if this release cannot read it. */
   public static Optional<Revocations> parse(String text) {
     try {
       return Optional.of(

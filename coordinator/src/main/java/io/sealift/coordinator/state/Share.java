@@ -46,7 +46,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
       return new Subject(Optional.empty(), Optional.empty(), Optional.of(imageId));
     }
 
-    /** As {@code alice/web}, {@code alice/web:7} or {@code m-…}. */
+    /** Formats the subject as {@code alice/web}, {@code alice/web:7} or {@code m-…}. */
     @Override
     public String toString() {
       return nameId
@@ -54,7 +54,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
           .orElseGet(() -> imageId.orElseThrow().value());
     }
 
-    /** The shares of a name and of its versions have the same beginning. */
+    /** Returns the prefix of the journal keys. A name and its versions have the same prefix. */
     private String keyPrefix() {
       return KIND
           + nameId.map(name -> "name/" + name).orElseGet(() -> "image/" + imageId.orElseThrow())
@@ -79,7 +79,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
         .toList();
   }
 
-  /** Returns the name of the images that it covers. */
+  /** Returns the name of the images that this share covers. */
   public NameId name(Entities state) {
     return subject
         .nameId()

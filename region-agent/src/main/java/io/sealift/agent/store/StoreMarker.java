@@ -67,7 +67,9 @@ public final class StoreMarker {
     return marker;
   }
 
-  /** Refuses the store of another region. Writes nothing. */
+  /** Refuses the store of another region. Writes nothing. 
+ * @throws StoreException with {@code STORE_FAILED} if the marker names another region, or is damaged
+ */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
       throws StoreException {
     Optional<StoreMarker> marker = read(location);
@@ -91,8 +93,9 @@ public final class StoreMarker {
 
   /**
    * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
-   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones.
-   */
+   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones. 
+ * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
+ */
   public static void requireCurrentFormat(StoreLocation location) throws StoreException {
     if (read(location).isPresent()) {
       return;
@@ -144,7 +147,9 @@ public final class StoreMarker {
     return new StoreIdentity(content.storeId(), content.clusterId());
   }
 
-  /** Records the cluster that has accepted the store. */
+  /** Records the cluster that has accepted the store. 
+ * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
+ */
   public void keep(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
       Content changed =

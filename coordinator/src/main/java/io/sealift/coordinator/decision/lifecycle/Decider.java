@@ -13,8 +13,9 @@ import io.sealift.model.RegionId;
 import java.time.Instant;
 
 /**
- * Decides one topic of a batch. A decider keeps nothing from one batch to the next, so a caller
- * creates one where it needs it, and passes on its own context.
+ * Makes the engine's decisions about one subject, such as keys or imports. A decider keeps nothing
+ * from one batch to the next, so a caller creates one where it needs it, and passes on its own
+ * context.
  */
 public interface Decider {
   DecisionContext context();
@@ -23,7 +24,7 @@ public interface Decider {
     return context().changes();
   }
 
-  /** Includes the changes of this batch so far. */
+  /** Returns the cluster state, including the changes of this batch so far. */
   default ClusterState state() {
     return changes().state();
   }

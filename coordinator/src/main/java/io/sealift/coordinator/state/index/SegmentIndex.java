@@ -130,8 +130,8 @@ public final class SegmentIndex {
   }
 
   /**
-   * The bytes of a running copy. They are added to its region's traffic when it ends, also by a
-   * failure. An import has none.
+   * Returns the bytes that a running copy has received for a snapshot; 0 for an import. They are
+   * added to the month's total when the copy succeeds or fails.
    */
   public long uncountedTraffic(SnapshotId snapshotId) {
     boolean isRunningCopy =

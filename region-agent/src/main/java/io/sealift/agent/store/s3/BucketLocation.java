@@ -25,10 +25,11 @@ public final class BucketLocation implements StoreLocation {
   private boolean refusesWrites;
 
   /**
-   * Sends no request yet.
+   * Creates the S3 client, without sending a request.
    *
-   * @param scratch the agent's directory for segments before their upload
-   */
+   * @param scratch the agent's directory for segments before their upload 
+ * @throws StoreException if no S3 client can be created from the settings of the bucket
+ */
   public BucketLocation(BucketSettings settings, Path scratch, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
@@ -79,7 +80,7 @@ public final class BucketLocation implements StoreLocation {
     if (!refusesWrites || identity().isEmpty()) {
       return false;
     }
-    // The conditions cannot be tested now. But a key ring moves into a bucket only if they hold.
+    // Conditional writes cannot be tested now, but a key ring is in a bucket only if they work.
     hasConditions = bucket.hasAny(SharedFiles.KEYS, name -> true);
     return true;
   }
