@@ -319,7 +319,7 @@ public final class ImageFollow extends ClientCommand {
     } else if (options.namesPlace()) {
       FollowEntry entry = typed(client);
       if (!FollowTimers.has(entry) && Files.isDirectory(directoryOf(entry))) {
-        return new Saved(entry, directoryOf(entry).toString());
+        return new Saved(entry, directoryOf(entry).toString(), Optional.empty());
       }
     }
     throw CommandFailure.notFound(
