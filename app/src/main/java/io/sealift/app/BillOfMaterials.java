@@ -3,8 +3,8 @@ package io.sealift.app;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.app.ThirdPartyList.BundledCode;
 import io.sealift.app.ThirdPartyList.Component;
-import io.sealift.app.ThirdPartyList.Part;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -90,13 +90,13 @@ final class BillOfMaterials {
       mistakes.add(jar + " is under " + String.join(" or ", offered) + ", not " + named.licence());
     }
     setLicence(library, named.licence());
-    for (Part part : named.partsOf(jar)) {
+    for (BundledCode part : named.partsOf(jar)) {
       add(library, "library", part.name(), part.licence());
     }
   }
 
   private void checkComponent(Component component, Set<String> shipped) {
-    Stream.concat(component.jars().stream(), component.parts().stream().map(Part::jar))
+    Stream.concat(component.jars().stream(), component.parts().stream().map(BundledCode::jar))
         .filter(jar -> !shipped.contains(component.name() + ":" + jar))
         .forEach(jar -> mistakes.add(jar + " is in the list, but not in the program"));
     component
@@ -118,7 +118,7 @@ final class BillOfMaterials {
       if (content.stream().anyMatch(entry -> entry.getName().endsWith(".so"))
           && list.components().stream()
               .flatMap(component -> component.partsOf(jar).stream())
-              .noneMatch(Part::isNative)) {
+              .noneMatch(BundledCode::isNative)) {
         mistakes.add(jar + " has native code that is not in the list");
       }
     }

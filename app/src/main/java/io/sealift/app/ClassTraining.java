@@ -10,7 +10,7 @@ import io.sealift.security.cipher.AeadEngine;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TextVerifier;
 import io.sealift.security.tls.CertificateFiles;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.BufferedReader;
 import java.io.File;
@@ -47,22 +47,28 @@ final class ClassTraining {
   private static final List<String> COMMANDS =
       List.of("version", "image list", "image list --json", "job list", "job watch j-1", "status");
 
-  /** Matches the classes that the training does not reach, and that are therefore loaded by name. */
+  /**
+   * Matches the classes that the training does not reach, and that are therefore loaded by name.
+   */
   private static final String FURTHER_CLASSES =
       "io/sealift/(model|protocol/(api|view)|security/cipher|blocks/\\w+|net/http|client/(disk|site|transfer))/[\\w$]+\\.class";
 
   private ClassTraining() {}
 
-  /** Runs the commands, and fails when one of them ends in another way than it should. 
- * @throws IllegalStateException if a command ends unexpectedly
- * @throws ClassNotFoundException if a class of Sealift's jars cannot be loaded
- * @throws GeneralSecurityException if TLS cannot be set up for the sample agent
- */
+  /**
+   * Runs the commands, and fails when one of them ends in another way than it should.
+   *
+   * @throws IllegalStateException if a command ends unexpectedly
+   * @throws ClassNotFoundException if a class of Sealift's jars cannot be loaded
+   * @throws GeneralSecurityException if TLS cannot be set up for the sample agent
+   */
   public static void main(String[] arguments)
       throws IOException, GeneralSecurityException, ClassNotFoundException {
     try (ServerSocket coordinator =
         serve(
-            ServerSocketFactory.getDefault(), "200 OK", new SampleAnswers("127.0.0.1:1", "")::to)) {
+            ServerSocketFactory.getDefault(),
+            "200 OK",
+            new SampleResponses("127.0.0.1:1", "")::responseTo)) {
       COMMANDS.forEach(command -> run(at(coordinator), "", command));
     }
     Path directory = Files.createTempDirectory("sealift-training");
@@ -93,10 +99,10 @@ final class ClassTraining {
             serve(
                 ServerSocketFactory.getDefault(),
                 "200 OK",
-                new SampleAnswers(
+                new SampleResponses(
                         "127.0.0.1:" + agent.getLocalPort(),
-                        CertificateTrust.sha256(own.certificate()))
-                    ::to)) {
+                        LeafCertificateTrust.sha256(own.certificate()))
+                    ::responseTo)) {
       Path disk = Files.writeString(directory.resolve("disk.raw"), "x".repeat(4096));
       run(at(coordinator), REFUSAL, "image import --region a", disk);
       run(at(coordinator), REFUSAL, "image export web --output", directory.resolve("exported.raw"));
@@ -144,19 +150,19 @@ final class ClassTraining {
     }
   }
 
-  private interface Answers {
+  private interface Responder {
     String to(String requestLine) throws IOException;
   }
 
   /** Starts a server that answers every request with this status. */
-  private static ServerSocket serve(ServerSocketFactory sockets, String status, Answers answers)
+  private static ServerSocket serve(ServerSocketFactory sockets, String status, Responder answers)
       throws IOException {
     ServerSocket server = sockets.createServerSocket(0, 0, InetAddress.getLoopbackAddress());
     start(() -> accept(server, status, answers));
     return server;
   }
 
-  private static void accept(ServerSocket server, String status, Answers answers) {
+  private static void accept(ServerSocket server, String status, Responder answers) {
     while (!server.isClosed()) {
       try {
         Socket connection = server.accept();
@@ -173,7 +179,7 @@ final class ClassTraining {
     thread.start();
   }
 
-  private static void answer(Socket connection, String status, Answers answers) {
+  private static void answer(Socket connection, String status, Responder answers) {
     try (connection) {
       BufferedReader requests =
           new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));

@@ -17,26 +17,26 @@ record ThirdPartyList(List<Component> components, List<String> licencesWithText)
    * @param name the Maven group of the jars
    * @param parts other projects' code in the jars, and all native code
    */
-  record Component(String name, List<String> jars, String licence, List<Part> parts) {
+  record Component(String name, List<String> jars, String licence, List<BundledCode> parts) {
     Stream<String> licences() {
-      return Stream.concat(Stream.of(licence), parts.stream().map(Part::licence));
+      return Stream.concat(Stream.of(licence), parts.stream().map(BundledCode::licence));
     }
 
-    List<Part> partsOf(String jar) {
+    List<BundledCode> partsOf(String jar) {
       return parts.stream().filter(part -> part.jar().equals(jar)).toList();
     }
   }
 
   /** Third-party or native code that a jar bundles, and that Maven's metadata does not list. */
-  record Part(String jar, String name, String licence, boolean isNative) {
+  record BundledCode(String jar, String name, String licence, boolean isNative) {
     private static final Pattern FORM = Pattern.compile("(.+?) in (\\S+), under ([^;]+)(;.*)?");
 
-    static Part parse(String line, boolean isNative) {
+    static BundledCode parse(String line, boolean isNative) {
       Matcher part = FORM.matcher(line);
       if (!part.matches()) {
         throw new IllegalArgumentException("expected NAME in JAR, under LICENCE: " + line);
       }
-      return new Part(part.group(2), part.group(1), part.group(3), isNative);
+      return new BundledCode(part.group(2), part.group(1), part.group(3), isNative);
     }
   }
 
@@ -63,9 +63,9 @@ record ThirdPartyList(List<Component> components, List<String> licencesWithText)
   }
 
   private static Component entry(String paragraph) {
-    List<Part> parts = new ArrayList<>();
-    values(paragraph, "Contains").forEach(line -> parts.add(Part.parse(line, false)));
-    values(paragraph, "Native").forEach(line -> parts.add(Part.parse(line, true)));
+    List<BundledCode> parts = new ArrayList<>();
+    values(paragraph, "Contains").forEach(line -> parts.add(BundledCode.parse(line, false)));
+    values(paragraph, "Native").forEach(line -> parts.add(BundledCode.parse(line, true)));
     return new Component(
         values(paragraph, "Component").get(0),
         values(paragraph, "Jars").stream().flatMap(line -> Stream.of(line.split(" "))).toList(),

@@ -3,12 +3,12 @@ package io.sealift.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.kms.local.KeyRingPlace;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
-import io.sealift.app.layout.SavedFiles;
 import io.sealift.cli.CliRun;
 import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.model.RandomIdSource;
@@ -58,8 +58,8 @@ class RestoreCommandTest {
   private void createRing() throws IOException, KmsException {
     Directories.delete(keys);
     new RegionKeyRing(
-            KeyRingPlace.in(keys),
-            new KnownKeys(new RegionId("south")),
+            KeyRingLocation.in(keys),
+            new KeyDirectiveTracker(new RegionId("south")),
             Clock.systemUTC(),
             Clock.systemUTC(),
             new SecureRandom())
@@ -93,12 +93,13 @@ class RestoreCommandTest {
   }
 
   private Path backUp(Path site) throws IOException {
-    return backUp(Map.of(SavedFiles.SETTINGS, SavedFiles.contentsOf(MachineLayout.in(site))));
+    return backUp(
+        Map.of(BackedUpSiteFiles.SETTINGS, BackedUpSiteFiles.contentsOf(MachineLayout.in(site))));
   }
 
   private Path backUp(Map<String, BackupContents> others) throws IOException {
     byte[] ring =
-        KeyRingCopy.read(KeyRingPlace.in(keys))
+        KeyRingCopy.read(KeyRingLocation.in(keys))
             .sealTo(SavedHeadOffice.KEY.publicHalf(), Instant.now());
     Map<String, BackupContents> parts = new HashMap<>(others);
     parts.put("key-ring-south", new BackupContents(Map.of(SavedKeyRings.CURRENT, ring)));
@@ -107,18 +108,18 @@ class RestoreCommandTest {
 
   @Test
   void aLostKeyRingComesBackOnlyWithTheRecoveryKey() throws Exception {
-    KeyRingCopy ring = KeyRingCopy.read(KeyRingPlace.in(keys));
+    KeyRingCopy ring = KeyRingCopy.read(KeyRingLocation.in(keys));
     String password = Files.readString(keys.resolve("password")).strip();
     backUp(Map.of());
     Directories.delete(keys);
 
-    CliRun wrong = run(RecoveryKey.draw().text(), home.resolve("backups"));
+    CliRun wrong = run(RecoveryKey.generate().text(), home.resolve("backups"));
     assertThat(wrong.exitCode()).isEqualTo(1);
     assertThat(wrong.err().lines()).singleElement().asString().contains("needs the recovery key");
     assertThat(keys).doesNotExist();
 
     assertThat(restore().exitCode()).isZero();
-    assertThat(KeyRingCopy.read(KeyRingPlace.in(keys)).keys()).isEqualTo(ring.keys());
+    assertThat(KeyRingCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(ring.keys());
     assertThat(restore().out().lines().skip(1))
         .containsExactly(
             "key-ring-south: the backup has nothing that it lacks; sealift status shows whether"
@@ -137,13 +138,13 @@ class RestoreCommandTest {
   void anotherKeyRingIsNotReplaced() throws Exception {
     backUp(Map.of());
     createRing();
-    KeyRingCopy other = KeyRingCopy.read(KeyRingPlace.in(keys));
+    KeyRingCopy other = KeyRingCopy.read(KeyRingLocation.in(keys));
 
     CliRun restore = restore();
 
     assertThat(restore.exitCode()).isEqualTo(4);
     assertThat(restore.err()).contains("there is another key ring");
-    assertThat(KeyRingCopy.read(KeyRingPlace.in(keys)).keys()).isEqualTo(other.keys());
+    assertThat(KeyRingCopy.read(KeyRingLocation.in(keys)).keys()).isEqualTo(other.keys());
   }
 
   @Test
@@ -171,8 +172,10 @@ class RestoreCommandTest {
   void aForgedBackupChangesNothing() throws Exception {
     SavedHeadOffice.write(
         home.resolve("backups"),
-        Map.of(SavedFiles.SETTINGS, SavedFiles.contentsOf(MachineLayout.in(site("thief")))),
-        RecoveryKey.draw().headOffice());
+        Map.of(
+            BackedUpSiteFiles.SETTINGS,
+            BackedUpSiteFiles.contentsOf(MachineLayout.in(site("thief")))),
+        RecoveryKey.generate().headOffice());
 
     assertThat(restore("--dir=" + home.resolve("new")).err()).hasLineCount(1).contains("is forged");
     assertThat(home.resolve("new")).doesNotExist();

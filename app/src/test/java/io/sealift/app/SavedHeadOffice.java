@@ -1,7 +1,7 @@
 package io.sealift.app;
 
 import io.sealift.coordinator.backup.HeadOfficeBackup;
-import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupParts;
@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /** Writes backups as a coordinator does, but without a journal. */
 final class SavedHeadOffice {
-  static final RecoveryKey KEY = RecoveryKey.draw();
+  static final RecoveryKey KEY = RecoveryKey.generate();
 
   private SavedHeadOffice() {}
 
@@ -32,7 +32,7 @@ final class SavedHeadOffice {
     all.put(
         HeadOfficeBackup.PART,
         new BackupContents(
-            Map.of(HeadOfficeBackup.RECOVERY, StrictJson.bytes(RecoveryFile.of(KEY)))));
+            Map.of(HeadOfficeBackup.RECOVERY, StrictJson.bytes(PublicRecoveryKeyFile.of(KEY)))));
     var label = new SealedBackup.Label(Optional.empty(), "begun-1", "0".repeat(32), Instant.now());
     BackupDirectory backups = new BackupDirectory(directory);
     backups.write(

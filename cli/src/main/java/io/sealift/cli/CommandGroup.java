@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** A command that only has subcommands, which it creates lazily. Creating all of them would take longer than most commands run, so it creates only the one that the command line names. */
+/**
+ * A command that only has subcommands, which it creates lazily. Creating all of them would take
+ * longer than most commands run, so it creates only the one that the command line names.
+ */
 public final class CommandGroup {
   private final String name;
   private final String description;
@@ -32,7 +35,8 @@ public final class CommandGroup {
   /**
    * Creates the group.
    *
-   * @param words the arguments after the group's name; if the first names a subcommand, only that one is created
+   * @param words the arguments after the group's name; if the first names a subcommand, only that
+   *     one is created
    */
   CommandLine build(List<String> words) {
     CommandLine group = CommandHelp.group(name, description);

@@ -4,7 +4,7 @@ import static io.sealift.protocol.api.AccountApi.REMOVE_WEBHOOK;
 import static io.sealift.protocol.api.AccountApi.TEST_WEBHOOK;
 
 import io.sealift.cli.argument.PathConverter;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.account.AccessKeyAction;
 import io.sealift.cli.command.account.AccessKeyCreate;
@@ -19,7 +19,7 @@ import io.sealift.cli.command.account.ResourceGroupDelete;
 import io.sealift.cli.command.backup.BackupCheck;
 import io.sealift.cli.command.backup.BackupCreate;
 import io.sealift.cli.command.backup.BackupNewKey;
-import io.sealift.cli.command.catalog.Listing;
+import io.sealift.cli.command.catalog.ListDefinition;
 import io.sealift.cli.command.copy.RequestSign;
 import io.sealift.cli.command.recovery.AcceptKeyRingCommand;
 import io.sealift.cli.command.recovery.AcceptStoreCommand;
@@ -38,7 +38,7 @@ import io.sealift.cli.help.CommandHelp;
 import io.sealift.cli.help.CompletionCommand;
 import io.sealift.cli.help.HelpCommand;
 import io.sealift.cli.help.VersionCommand;
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.Remedy;
@@ -81,7 +81,7 @@ public final class CommandTree {
 
   private final Map<String, String> environment;
   private final InputStream input;
-  private final ObjectCommands objects;
+  private final ResourceCommandGroups objects;
   private final Consumer<CommandGroup> siteCommands;
 
   /**
@@ -103,7 +103,7 @@ public final class CommandTree {
     this.siteCommands = siteCommands;
     this.environment = Map.copyOf(environment);
     this.input = input;
-    this.objects = new ObjectCommands(geometry);
+    this.objects = new ResourceCommandGroups(geometry);
   }
 
   public CommandLine build() {
@@ -121,7 +121,7 @@ public final class CommandTree {
     Subcommand.connect(root, environment, input);
     addAccountOptions(root);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
-    CommandFailures failures = new CommandFailures();
+    CommandErrorHandler failures = new CommandErrorHandler();
     // Otherwise a file named @x, found by a wildcard, could add options.
     root.setExpandAtFiles(false);
     root.setExecutionExceptionHandler(failures);
@@ -129,10 +129,10 @@ public final class CommandTree {
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.registerConverter(Path.class, new PathConverter());
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    NativeCodeCheck checked = new NativeCodeCheck(temporary, new OutputCheck());
+    NativeCodeCheck checked = new NativeCodeCheck(temporary, new OutputErrorCheck());
     root.setExecutionStrategy(
         parsed ->
-            CommandFailures.refusesLogin(root, parsed.originalArgs())
+            CommandErrorHandler.refusesLogin(root, parsed.originalArgs())
                 ? ExitCode.USAGE.value()
                 : checked.execute(parsed));
     return root;
@@ -140,7 +140,7 @@ public final class CommandTree {
 
   private static void addAccountOptions(CommandLine tree) {
     CommandSpec command = tree.getCommandSpec();
-    if (ProgramName.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
+    if (CommandHints.takesAccount(command) && command.findOption(Remedy.ACCOUNT) == null) {
       command.addOption(
           OptionSpec.builder(Remedy.ACCOUNT)
               .type(String.class)
@@ -169,7 +169,7 @@ public final class CommandTree {
     program.add("region", this::region);
     program.add(
         "agent",
-        () -> listGroup("agent", "Show the agents.", Listing.agents(), "List the agents."));
+        () -> listGroup("agent", "Show the agents.", ListDefinition.agents(), "List the agents."));
     program.add("account", this::account);
     program.add("notify", this::notifications);
     program.add("resource-group", this::resourceGroup);
@@ -194,7 +194,11 @@ public final class CommandTree {
 
   private CommandGroup region() {
     CommandGroup region =
-        listGroup("region", "Show and change the regions.", Listing.regions(), "List the regions.");
+        listGroup(
+            "region",
+            "Show and change the regions.",
+            ListDefinition.regions(),
+            "List the regions.");
     region.add("add", RegionAdd::new);
     region.add("remove", RegionRemove::new);
     region.add("set", RegionSet::new);
@@ -225,7 +229,7 @@ public final class CommandTree {
     account.add("list", AccountList::new);
     account.add(
         "usage",
-        ObjectCommands::usage,
+        ResourceCommandGroups::usage,
         "Show stored bytes and quotas. Administrators see all accounts.");
     account.add("quota", AccountQuota::new);
     account.add("key-create", AccessKeyCreate::new);
@@ -238,7 +242,7 @@ public final class CommandTree {
 
   private CommandGroup notifications() {
     CommandGroup notify =
-        listGroup("notify", "Get messages in a chat.", Listing.webhooks(), "List the URLs.");
+        listGroup("notify", "Get messages in a chat.", ListDefinition.webhooks(), "List the URLs.");
     notify.add("add", NotifyAdd::new);
     notify.add("test", () -> new NotifyAction(TEST_WEBHOOK, "reached"), "Send a test message.");
     notify.add("remove", () -> new NotifyAction(REMOVE_WEBHOOK, "removed"), "Remove a URL.");
@@ -250,15 +254,17 @@ public final class CommandTree {
         new CommandGroup("resource-group", "Group images, snapshots and keys.");
     resourceGroup.add("create", ResourceGroupCreate::new);
     resourceGroup.add(
-        "list", () -> ObjectCommands.list(Listing.resourceGroups()), "List resource groups.");
+        "list",
+        () -> ResourceCommandGroups.list(ListDefinition.resourceGroups()),
+        "List resource groups.");
     resourceGroup.add("delete", ResourceGroupDelete::new);
     return resourceGroup;
   }
 
   private CommandGroup listGroup(
-      String name, String description, Listing<?, ?> listing, String listDescription) {
+      String name, String description, ListDefinition<?, ?> listing, String listDescription) {
     CommandGroup group = new CommandGroup(name, description);
-    group.add("list", () -> ObjectCommands.list(listing), listDescription);
+    group.add("list", () -> ResourceCommandGroups.list(listing), listDescription);
     return group;
   }
 }

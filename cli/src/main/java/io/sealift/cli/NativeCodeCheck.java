@@ -1,8 +1,8 @@
 package io.sealift.cli;
 
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.report.ExitCode;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,8 +52,9 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
       return refuse(command, ExitCode.USAGE, directory + " is not a writable directory");
     }
     try {
-      RootPaths.requireSafeLocation(directory);
-      // Skip the space check for 'image follow': it rarely loads native code, and reports a full disk itself.
+      RootPathChecks.requireSafeLocation(directory);
+      // Skip the space check for 'image follow': it rarely loads native code, and reports a full
+      // disk itself.
       if (!allowsPrograms(directory, command.getCommandName().equals("follow") ? 0 : ROOM_BYTES)) {
         return refuse(
             command, ExitCode.USAGE, "programs cannot run from %s (noexec)".formatted(directory));
@@ -67,7 +68,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
   }
 
   private static int refuse(CommandLine command, ExitCode code, String problem) {
-    CommandFailures.print(
+    CommandErrorHandler.print(
         command.getErr(),
         problem
             + ", but Sealift unpacks native code there; add -Djava.io.tmpdir=DIRECTORY to"
@@ -75,9 +76,11 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
     return code.value();
   }
 
-  /** Returns whether files in the directory can be executed, which {@code noexec} prevents.
- *
- * @throws IOException if a file of {@code roomBytes} cannot be written there */
+  /**
+   * Returns whether files in the directory can be executed, which {@code noexec} prevents.
+   *
+   * @throws IOException if a file of {@code roomBytes} cannot be written there
+   */
   public static boolean allowsPrograms(Path directory, int roomBytes) throws IOException {
     Path probe = Files.createTempFile(directory, "sealift", "");
     try {

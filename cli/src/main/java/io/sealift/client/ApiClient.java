@@ -5,22 +5,22 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.dial.Urls;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.net.http.NoResponseException;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ListFilter;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.SignedRequest;
 import io.sealift.security.tls.CertificateProblem;
-import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ClusterSocketFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -61,7 +61,7 @@ public final class ApiClient {
   private final ClientSettings settings;
   private final Optional<SSLSocketFactory> trust;
   private final Duration timeout;
-  private final Outage outage;
+  private final OutageTracker outage;
   private final Proxies proxies;
   private final BooleanSupplier isStopped;
 
@@ -71,7 +71,7 @@ public final class ApiClient {
         settings,
         trust(settings),
         timeout,
-        new Outage(note -> {}, true),
+        new OutageTracker(note -> {}, true),
         Proxies.NONE,
         () -> false);
   }
@@ -83,7 +83,13 @@ public final class ApiClient {
    * @param notes receives a line when the coordinator goes away, and one when it is back
    */
   public ApiClient(ClientSettings settings, Duration timeout, Consumer<String> notes) {
-    this(settings, trust(settings), timeout, new Outage(notes, false), Proxies.NONE, () -> false);
+    this(
+        settings,
+        trust(settings),
+        timeout,
+        new OutageTracker(notes, false),
+        Proxies.NONE,
+        () -> false);
   }
 
   /** Creates a client for the paths that need no access key. */
@@ -93,7 +99,7 @@ public final class ApiClient {
         new ClientSettings(endpoint, new AccessKey("none", "none")),
         trust,
         timeout,
-        new Outage(note -> {}, false),
+        new OutageTracker(note -> {}, false),
         Proxies.NONE,
         () -> false);
   }
@@ -101,7 +107,7 @@ public final class ApiClient {
   private static Optional<SSLSocketFactory> trust(ClientSettings settings) {
     try {
       return settings.hasAuthorities()
-          ? Optional.of(new ClusterSockets(settings.trusted()))
+          ? Optional.of(new ClusterSocketFactory(settings.trusted()))
           : Optional.empty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -112,7 +118,7 @@ public final class ApiClient {
       ClientSettings settings,
       Optional<SSLSocketFactory> trust,
       Duration timeout,
-      Outage outage,
+      OutageTracker outage,
       Proxies proxies,
       BooleanSupplier isStopped) {
     this.isStopped = isStopped;
@@ -165,11 +171,11 @@ public final class ApiClient {
   }
 
   /**
- * Calls a route. An idempotent one is retried while the coordinator is unavailable.
- *
- * @throws RestFailure if the coordinator refuses; callers decide by its code and reason
- * @throws NoCoordinatorException if no coordinator answers
- */
+   * Calls a route. An idempotent one is retried while the coordinator is unavailable.
+   *
+   * @throws RestFailure if the coordinator refuses; callers decide by its code and reason
+   * @throws NoCoordinatorException if no coordinator answers
+   */
   public <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
     return send(route, request instanceof ListFilter filter ? filter.parameters() : request);
   }
@@ -192,7 +198,7 @@ public final class ApiClient {
         route, route.repeatable() ? repeat(route, request) : once(route, request, ANSWER_TIMEOUT));
   }
 
-  private <A> A decode(ApiRoute<?, A> route, HttpAnswer answer) throws IOException {
+  private <A> A decode(ApiRoute<?, A> route, BufferedResponse answer) throws IOException {
     try {
       return ApiJson.decode(answer, route.answer());
     } catch (NewerReleaseException e) {
@@ -203,12 +209,12 @@ public final class ApiClient {
     }
   }
 
-  private HttpAnswer repeat(ApiRoute<?, ?> route, Object request)
+  private BufferedResponse repeat(ApiRoute<?, ?> route, Object request)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.REQUEST, timeout);
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, timeout);
     for (int attempt = 1; ; attempt++) {
       try {
-        HttpAnswer answer = once(route, request, ANSWER_TIMEOUT);
+        BufferedResponse answer = once(route, request, ANSWER_TIMEOUT);
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
@@ -237,7 +243,7 @@ public final class ApiClient {
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
   }
 
-  private HttpAnswer once(ApiRoute<?, ?> route, Object request, Duration timeout)
+  private BufferedResponse once(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
     if (isStopped.getAsBoolean()) {
       throw unconnected(new ConnectException("the cluster is stopped"));
@@ -263,9 +269,9 @@ public final class ApiClient {
     HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), server(), timeout);
     if (!outage.isReached()) {
       Duration limit = outage.connectLimit();
-      call.reachingWithin(limit).connectingWithin(limit.multipliedBy(Outage.load()));
+      call.reachingWithin(limit).connectingWithin(limit.multipliedBy(OutageTracker.load()));
     }
-    HttpAnswer answer;
+    BufferedResponse answer;
     try {
       answer = call.send(body, MAX_ANSWER_BYTES);
     } catch (IOException e) {
@@ -278,7 +284,8 @@ public final class ApiClient {
       // Diagnose the network path, unless the caller has a deadline or only --ca is missing.
       boolean checks =
           timeout.equals(ANSWER_TIMEOUT) && !(CertificateProblem.isUntrusted(e) && trust.isEmpty());
-      throw unreachable(checks ? ApiPath.fault(server()).orElse(reason(e)) : reason(e), e);
+      throw unreachable(
+          checks ? ApiConnectionDiagnosis.fault(server()).orElse(reason(e)) : reason(e), e);
     }
     if (answer.status() < FIRST_ERROR) {
       outage.reached();
@@ -288,7 +295,7 @@ public final class ApiClient {
     if (!refusal.isOutage()) {
       outage.reached();
       // The nonce is new, so HttpCall has sent the request twice, and the first answer was lost.
-      if (refusal.is(Reason.NONCE_USED)) {
+      if (refusal.is(RefusalReason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);
       }

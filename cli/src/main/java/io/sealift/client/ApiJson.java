@@ -7,15 +7,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.model.release.ReleaseNumber;
-import io.sealift.net.http.HttpAnswer;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.api.Reason;
+import io.sealift.net.http.BufferedResponse;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.WeeklyHours;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-  private static final Originals ORIGINALS = new Originals();
+  private static final SourceJsonTrees ORIGINALS = new SourceJsonTrees();
 
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
@@ -79,7 +79,7 @@ public final class ApiJson {
    *
    * @throws NewerReleaseException if the body is unreadable and the server has a newer release
    */
-  public static <T> T decode(HttpAnswer answer, Class<T> type) throws IOException {
+  public static <T> T decode(BufferedResponse answer, Class<T> type) throws IOException {
     try {
       return decode(answer.body(), type);
     } catch (IOException e) {
@@ -147,13 +147,13 @@ public final class ApiJson {
       }
       // An unknown reason still refuses its image, but must not hide the other images of a site.
       return Refusal.of(
-          Reason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
+          RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {
       if (e.getCause() instanceof NewerReleaseException newer) {
         throw newer;
       }
       // The reason may quote the value.
-      String reason = ForeignText.of(String.valueOf(e.getMessage()));
+      String reason = TextSanitizer.of(String.valueOf(e.getMessage()));
       throw new IOException("%s is malformed: %s".formatted(field, reason), e);
     }
   }
@@ -300,7 +300,7 @@ public final class ApiJson {
     Shape(Class<?> type) {
       components = type.getRecordComponents();
       isText =
-          type == Open.class
+          type == OpenEnum.class
               || type == ReleaseNumber.class
               || type == Endpoint.class
               || (components.length == 1 && components[0].getName().equals("value"));

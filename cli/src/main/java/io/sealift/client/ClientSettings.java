@@ -35,7 +35,10 @@ public record ClientSettings(
   /** The prefix of a saved {@link #AUTHORITIES} value that contains the certificates. */
   private static final String INLINE = "base64:";
 
-  /** The API paths that take the {@code account} parameter. All others are global, or concern the caller's access key. */
+  /**
+   * The API paths that take the {@code account} parameter. All others are global, or concern the
+   * caller's access key.
+   */
   private static final Pattern PATHS_OF_ACCOUNTS =
       Pattern.compile("/v1/(images|names|versions|lookup|jobs|operations|keys)(/.*)?");
 
@@ -92,9 +95,9 @@ public record ClientSettings(
   /**
    * Reads a {@link LoginString}.
    *
-   * @param source names the text in the message of a refusal 
- * @throws CommandFailure with {@code USAGE} if the text is no valid login
- */
+   * @param source names the text in the message of a refusal
+   * @throws CommandFailure with {@code USAGE} if the text is no valid login
+   */
   public static ClientSettings ofLogin(String source, String text) throws CommandFailure {
     try {
       LoginString login = LoginString.parse(text);
@@ -133,9 +136,11 @@ public record ClientSettings(
     return variables;
   }
 
-  /** Reads the access key from {@code SEALIFT_*} variables. 
- * @throws CommandFailure with {@code USAGE} if the id or the secret is missing
- */
+  /**
+   * Reads the access key from {@code SEALIFT_*} variables.
+   *
+   * @throws CommandFailure with {@code USAGE} if the id or the secret is missing
+   */
   public static AccessKey accessKey(Map<String, String> variables) throws CommandFailure {
     return new AccessKey(
         required(variables, ACCESS_KEY_ID), required(variables, ACCESS_KEY_SECRET));
@@ -153,9 +158,9 @@ public record ClientSettings(
   /**
    * Reads an address. The console's address works, too. Any other path is refused.
    *
-   * @param name of the option or variable that has it, for the message of a refusal 
- * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
- */
+   * @param name of the option or variable that has it, for the message of a refusal
+   * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
+   */
   public static URI endpoint(String name, String text) throws CommandFailure {
     try {
       URI uri = URI.create(text.contains("://") ? text : "http://" + text);
@@ -174,9 +179,11 @@ public record ClientSettings(
     throw CommandFailure.usage(name + ": must be http://host:port");
   }
 
-  /** Checks that the file, if one is named, has certificates. 
- * @throws CommandFailure with {@code USAGE} if no certificates can be read from the file
- */
+  /**
+   * Checks that the file, if one is named, has certificates.
+   *
+   * @throws CommandFailure with {@code USAGE} if no certificates can be read from the file
+   */
   public static Optional<Path> authorities(String name, String file) throws CommandFailure {
     if (file.isBlank()) {
       return Optional.empty();
@@ -196,7 +203,9 @@ public record ClientSettings(
   /** Returns the parameters of a request to this path: its own, and the account. */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
-    if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) { all.put("account", account.get()); }
+    if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {
+      all.put("account", account.get());
+    }
     return List.copyOf(all.entrySet());
   }
 }

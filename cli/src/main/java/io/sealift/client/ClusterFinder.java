@@ -3,9 +3,9 @@ package io.sealift.client;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.net.URI;
@@ -73,7 +73,10 @@ public final class ClusterFinder {
       Optional<Path> trial,
       BooleanSupplier isStopped) {}
 
-  /** A cluster's variables and their source. {@code directory} is present if the address is that of a trial cluster. */
+  /**
+   * A cluster's variables and their source. {@code directory} is present if the address is that of
+   * a trial cluster.
+   */
   private record Variables(
       Map<String, String> values, Optional<ClusterSource> source, Optional<Path> directory) {
     Variables(Map<String, String> values, Optional<ClusterSource> source) {
@@ -85,9 +88,10 @@ public final class ClusterFinder {
    * Finds the cluster. If {@code sealift up} is starting it, waits for that.
    *
    * @param directory that {@code --dir} names
-   * @param context that {@code --context} names 
- * @throws CommandFailure with {@code USAGE} if the settings are missing or conflict, {@code NOT_FOUND} for an unknown context, or {@code FAILED} if a trial does not start in time
- */
+   * @param context that {@code --context} names
+   * @throws CommandFailure with {@code USAGE} if the settings are missing or conflict, {@code
+   *     NOT_FOUND} for an unknown context, or {@code FAILED} if a trial does not start in time
+   */
   public Cluster find(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     Variables found = variables(directory, context);
@@ -102,11 +106,11 @@ public final class ClusterFinder {
         ClientSettings.endpoint(
             ClientSettings.CONSOLE,
             found.values().getOrDefault(ClientSettings.CONSOLE, settings.endpoint().toString()));
-    Optional<ClusterSignal> listening =
+    Optional<ClusterStatusLock> listening =
         found
             .directory()
-            .map(root -> ClusterSignal.listening(root, console.getPort()))
-            .filter(ClusterSignal::isInUse);
+            .map(root -> ClusterStatusLock.listening(root, console.getPort()))
+            .filter(ClusterStatusLock::isInUse);
     return new Cluster(
         settings,
         found.source().get(),
@@ -115,9 +119,12 @@ public final class ClusterFinder {
         () -> listening.isPresent() && !listening.get().isSet());
   }
 
-  /** Finds the access key alone, for commands that call no coordinator. 
- * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown context
- */
+  /**
+   * Finds the access key alone, for commands that call no coordinator.
+   *
+   * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown
+   *     context
+   */
   public AccessKey findAccessKey(Optional<Path> directory, Optional<String> context)
       throws CommandFailure, InterruptedException {
     return ClientSettings.accessKey(variables(directory, context).values());
@@ -141,7 +148,8 @@ public final class ClusterFinder {
       }
       return named;
     }
-    // An empty SEALIFT_LOGIN counts too: after a failed $(…), a script must not fall back to the saved administrator.
+    // An empty SEALIFT_LOGIN counts too: after a failed $(…), a script must not fall back to the
+    // saved administrator.
     String login = environment.get(ClientSettings.LOGIN);
     if (login != null) {
       return ofLogin(login);
@@ -184,7 +192,7 @@ public final class ClusterFinder {
   }
 
   /** Returns a warning if an environment variable overrides the current saved context. */
-  public Optional<String> overriding(String context) {
+  public Optional<String> overrideWarning(String context) {
     return Stream.of(ClientSettings.LOGIN, ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
         .filter(name -> !environment.getOrDefault(name, "").isBlank())
         .findFirst()
@@ -210,7 +218,10 @@ public final class ClusterFinder {
         : new Variables(new HashMap<>(), Optional.empty());
   }
 
-  /** Reads a saved context. For a trial, too, it uses the saved address and key, so files in the trial's directory cannot redirect commands. */
+  /**
+   * Reads a saved context. For a trial, too, it uses the saved address and key, so files in the
+   * trial's directory cannot redirect commands.
+   */
   private Variables ofContext(String name, SavedContexts contexts)
       throws CommandFailure, InterruptedException {
     Optional<Path> trial = contexts.trialOf(name);
@@ -231,10 +242,10 @@ public final class ClusterFinder {
   }
 
   private void awaitStart(Path directory) throws InterruptedException, CommandFailure {
-    ClusterSignal starting = ClusterSignal.starting(directory);
+    ClusterStatusLock starting = ClusterStatusLock.starting(directory);
     if (starting.isSet()) {
       notes.accept("waiting for the cluster in %s to start".formatted(directory));
-      Retries retries = new Retries(Backoff.NEARBY, START_TIMEOUT);
+      RetryLoop retries = new RetryLoop(Backoff.NEARBY, START_TIMEOUT);
       while (starting.isSet()) {
         if (retries.isOver()) {
           throw CommandFailure.failed(
@@ -248,7 +259,7 @@ public final class ClusterFinder {
 
   private Variables ofDirectory(Path directory) throws CommandFailure, InterruptedException {
     try {
-      RootPaths.requireSafeLocation(directory);
+      RootPathChecks.requireSafeLocation(directory);
     } catch (IOException e) {
       throw CommandFailure.refused(Directories.reason(e), e);
     }

@@ -3,9 +3,9 @@ package io.sealift.client;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.security.tls.CertificateProblem;
-import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
-import io.sealift.security.tls.ShownCertificate;
+import io.sealift.security.tls.ServerCertificateProbe;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.X509Certificate;
@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * A coordinator that was authenticated by certificate pinning: the client knew only its CA's fingerprint. The system's trust store is not used.
+ * A coordinator that was authenticated by certificate pinning: the client knew only its CA's
+ * fingerprint. The system's trust store is not used.
  *
  * @param server an anonymous client for the coordinator
  * @param authorities all that the cluster trusts, as in its {@code ca.pem}
@@ -33,13 +34,14 @@ public record PinnedCluster(ApiClient server, List<X509Certificate> authorities)
   public static Optional<PinnedCluster> at(
       URI url, Predicate<X509Certificate> isPinned, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
-    SSLSocketFactory unchecked = ShownCertificate.trustingAll(Optional.empty()).getSocketFactory();
+    SSLSocketFactory unchecked =
+        ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory();
     List<X509Certificate> pinned =
         authoritiesOf(client(url, unchecked, environment)).stream().filter(isPinned).toList();
     if (pinned.isEmpty()) {
       return Optional.empty();
     }
-    ApiClient server = client(url, new ClusterSockets(pinned), environment);
+    ApiClient server = client(url, new ClusterSocketFactory(pinned), environment);
     try {
       // Anybody can show the authority's certificate. Only this handshake proves the server.
       return Optional.of(new PinnedCluster(server, authoritiesOf(server)));

@@ -1,12 +1,12 @@
 package io.sealift.client;
 
-import io.sealift.client.report.Advised;
+import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.UntrustedText;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.Set;
 /**
  * A coordinator's or a site's refusal, with the stable code and the line for people that it sent.
  */
-public final class RestFailure extends IOException implements Advised {
+public final class RestFailure extends IOException implements FailureWithRemedy {
   private static final int FIRST_SERVER_ERROR = 500;
   private static final int TOO_MANY = 429;
   private static final Set<Integer> GATEWAY_ERRORS = Set.of(502, 503, 504);
@@ -48,14 +48,20 @@ public final class RestFailure extends IOException implements Advised {
     return new RestFailure(status, ErrorJson.of(refusal, ""));
   }
 
-  /** Wraps an agent's error as untrusted text. Drops its remedy, because users paste remedies into a shell. */
+  /**
+   * Wraps an agent's error as untrusted text. Drops its remedy, because users paste remedies into a
+   * shell.
+   */
   public static RestFailure ofAgent(int status, ErrorJson error) {
-    Quotation words = new Quotation(error.text().orElse(error.message()));
+    UntrustedText words = new UntrustedText(error.text().orElse(error.message()));
     return reworded(status, error, words.by("the agent"), Optional.empty());
   }
 
-  /** Returns this site's refusal with {@code words} appended, for when no coordinator can be reached to overrule it. */
-  public RestFailure standing(String words, IOException cause) {
+  /**
+   * Returns this site's refusal with {@code words} appended, for when no coordinator can be reached
+   * to overrule it.
+   */
+  public RestFailure withAppendedReason(String words, IOException cause) {
     RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
     failure.initCause(cause);
     return failure;
@@ -63,14 +69,14 @@ public final class RestFailure extends IOException implements Advised {
 
   private static RestFailure reworded(
       int status, ErrorJson error, String words, Optional<Remedy> remedy) {
-    String text = ForeignText.of(words);
+    String text = TextSanitizer.of(words);
     return new RestFailure(
         status,
         new ErrorJson(
             error.code(),
             error.reason(),
             Optional.empty(),
-            error.field().filter(Quotation::isWord),
+            error.field().filter(UntrustedText::isWord),
             Optional.of(text),
             remedy,
             text,
@@ -78,13 +84,16 @@ public final class RestFailure extends IOException implements Advised {
   }
 
   /** Whether the coordinator has named this reason. It must be a published one. */
-  public boolean is(Reason reason) {
+  public boolean is(RefusalReason reason) {
     return error
         .flatMap(ErrorJson::reason)
         .equals(Optional.of(reason.publishedName().orElseThrow()));
   }
 
-  /** Returns the id of the running job that conflicts with the refused copy or import, or an empty string. */
+  /**
+   * Returns the id of the running job that conflicts with the refused copy or import, or an empty
+   * string.
+   */
   public String jobId() {
     return error.flatMap(ErrorJson::jobId).orElse("");
   }
@@ -101,8 +110,11 @@ public final class RestFailure extends IOException implements Advised {
     return status == HttpURLConnection.HTTP_CONFLICT;
   }
 
-  /** Whether the server rejected the request (status below 500), as opposed to failing to process it. */
-  public boolean refused() {
+  /**
+   * Whether the server rejected the request (status below 500), as opposed to failing to process
+   * it.
+   */
+  public boolean isClientError() {
     return status < FIRST_SERVER_ERROR;
   }
 
@@ -111,9 +123,12 @@ public final class RestFailure extends IOException implements Advised {
     return GATEWAY_ERRORS.contains(status) && (error.isEmpty() || field().equals("coordinator"));
   }
 
-  /** Whether the request's content caused the refusal, rather than authentication, permissions or rate limiting. */
+  /**
+   * Whether the request's content caused the refusal, rather than authentication, permissions or
+   * rate limiting.
+   */
   public boolean isAboutContent() {
-    return refused() && !RIGHTS_OR_RATE.contains(status);
+    return isClientError() && !RIGHTS_OR_RATE.contains(status);
   }
 
   /** The field or header that caused the refusal. Empty if it names none. */
@@ -130,16 +145,18 @@ public final class RestFailure extends IOException implements Advised {
    * Whether a coordinator has refused the caller. That excludes a proxy's error, a limit on the
    * rate, a restore, a wrong clock, and the nonce of a request that was sent twice.
    */
-  public boolean isDecision() {
-    return refused()
+  public boolean isFinalRefusal() {
+    return isClientError()
         && status != TOO_MANY
         && error.filter(known -> !known.code().is(Refusal.Code.SUSPENDED)).isPresent()
         && !field().startsWith("x-acs-");
   }
 
-  /** Whether a failure is a refusal and {@link #isDecision()}, so that waiting does not help. */
-  public static boolean isDecision(IOException problem) {
-    return problem instanceof RestFailure refusal && refusal.isDecision();
+  /**
+   * Whether a failure is a refusal and {@link #isFinalRefusal()}, so that waiting does not help.
+   */
+  public static boolean isFinalRefusal(IOException problem) {
+    return problem instanceof RestFailure refusal && refusal.isFinalRefusal();
   }
 
   /** The reason in words, without the request's field and without the remedy. */

@@ -4,7 +4,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public final class SavedContexts {
       return new SavedContexts(file, Optional.empty(), contexts);
     }
     try {
-      RootPaths.requireSafeContent(file.get());
+      RootPathChecks.requireSafeContent(file.get());
       Content saved =
           ClientCodec.file(file.get(), Content.class)
               .read()
@@ -158,7 +158,8 @@ public final class SavedContexts {
    *
    * @throws CommandFailure with {@code USAGE} if {@code HOME} is not set
    */
-  public void saveBeside(String name, ClientSettings settings) throws IOException, CommandFailure {
+  public void saveWithoutSwitching(String name, ClientSettings settings)
+      throws IOException, CommandFailure {
     contexts.put(name, settings.variables());
     write(current.or(() -> Optional.of(name)));
   }

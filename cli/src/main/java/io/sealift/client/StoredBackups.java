@@ -28,9 +28,12 @@ import java.util.stream.Stream;
  */
 public record StoredBackups(
     ApiClient client, RecoveryKey key, RecoveryKeys keys, List<BackupFileJson> files) {
-  /** Lists the coordinator's backups. The key is not checked, because a site's last backup may be encrypted to a replaced one. 
- * @throws CommandFailure with {@code REFUSED} if the cluster has no recovery key
- */
+  /**
+   * Lists the coordinator's backups. The key is not checked, because a site's last backup may be
+   * encrypted to a replaced one.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the cluster has no recovery key
+   */
   public static StoredBackups of(ApiClient client, RecoveryKey key)
       throws IOException, InterruptedException, CommandFailure {
     BackupApi.BackupFilesJson listed = client.call(BackupApi.LIST_BACKUP_FILES);
@@ -44,9 +47,11 @@ public record StoredBackups(
     return new StoredBackups(client, key, keys, listed.files());
   }
 
-  /** Refuses a key that is not the cluster's current one. 
- * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
- */
+  /**
+   * Refuses a key that is not the cluster's current one.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the key is foreign or was replaced
+   */
   public StoredBackups requireCurrentKey() throws CommandFailure {
     if (!keys.current().equals(key.publicHalf())) {
       throw CommandFailure.refused(
@@ -87,7 +92,8 @@ public record StoredBackups(
         Files.write(copy, piece, StandardOpenOption.APPEND);
       }
       SealedBackup backup = SealedBackup.read(name, copy);
-      // Check the backup's region, or a join command could hand one machine's secrets to another site.
+      // Check the backup's region, or a join command could hand one machine's secrets to another
+      // site.
       if (!backup.label().region().equals(file.region())) {
         throw new IOException(name + ": belongs to another machine");
       }

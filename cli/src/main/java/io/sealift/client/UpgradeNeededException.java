@@ -9,7 +9,10 @@ public final class UpgradeNeededException extends IOException {
     super(message, cause);
   }
 
-  /** Creates the error for data in a newer format. {@code data} is a path, or a phrase such as "the agent's answer". */
+  /**
+   * Creates the error for data in a newer format. {@code data} is a path, or a phrase such as "the
+   * agent's answer".
+   */
   public static UpgradeNeededException toRead(Object data, NewerReleaseException cause) {
     return new UpgradeNeededException(
         "%s %s; upgrade Sealift on this machine".formatted(data, cause.getMessage()), cause);

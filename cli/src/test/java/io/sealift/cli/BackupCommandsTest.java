@@ -50,7 +50,8 @@ class BackupCommandsTest extends WithCoordinator {
 
   @Test
   void aWrongKeyIsRefusedAndNeverQuoted() throws IOException {
-    assertEnded(runWith(RecoveryKey.draw().text(), "backup check"), 4, "is not this cluster's key");
+    assertEnded(
+        runWith(RecoveryKey.generate().text(), "backup check"), 4, "is not this cluster's key");
     assertEnded(runWith(recoveryKey.substring(0, 60), "backup check"), 2, "typo");
     assertThat(run("backup check --recovery-key " + recoveryKey).err())
         .contains("takes a file")
@@ -83,7 +84,7 @@ class BackupCommandsTest extends WithCoordinator {
   @Test
   void noMachineIsReplacedWithoutABackupThatOpens() throws IOException {
     assertEnded(
-        runWith(RecoveryKey.draw().text(), "region add south --replace"),
+        runWith(RecoveryKey.generate().text(), "region add south --replace"),
         4,
         "is not this cluster's key");
     assertEnded(runWith(recoveryKey, "region add west --replace"), 3, "no intact backup");

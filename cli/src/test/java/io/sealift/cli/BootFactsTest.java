@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.disk.DiskFile;
-import io.sealift.client.format.BootLayout;
+import io.sealift.client.format.FirmwareDetector;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class BootFactsTest extends WithTransfers {
       for (Path path : paths) {
         disks.add(DiskFile.open(path, Files.size(path)));
       }
-      return BootLayout.onlyFirmware(disks).map(Enum::name).orElse("-");
+      return FirmwareDetector.onlyFirmware(disks).map(Enum::name).orElse("-");
     } finally {
       for (DiskFile disk : disks) {
         disk.close();

@@ -3,7 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.ClusterSignal;
+import io.sealift.client.ClusterStatusLock;
 import io.sealift.client.SavedContexts;
 import java.io.OutputStream;
 import java.net.URI;
@@ -31,7 +31,7 @@ class ChosenClusterTest extends WithTransfers {
         trial.resolve("client.env"),
         environment().entrySet().stream().map(Object::toString).toList());
     int port = URI.create(environment().get("SEALIFT_ENDPOINT")).getPort();
-    try (ClusterSignal listening = ClusterSignal.listening(trial, port)) {
+    try (ClusterStatusLock listening = ClusterStatusLock.listening(trial, port)) {
       listening.set();
       assertThat(CliRun.of(Map.of(), "region", "list", "--dir=" + trial).exitCode()).isZero();
       piped("", 0, "region", "list", "--dir=trial");
@@ -47,7 +47,7 @@ class ChosenClusterTest extends WithTransfers {
     Path trial = Files.createDirectory(directory.resolve("trial"));
     Map<String, String> user = Map.of("XDG_CONFIG_HOME", directory.toString());
     SavedContexts.of(user).saveTrial(trial, environment());
-    ClusterSignal.listening(trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
+    ClusterStatusLock.listening(trial, URI.create(environment().get("SEALIFT_ENDPOINT")).getPort())
         .set()
         .close();
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.client.ClientSettings;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.signature.RecordSignature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -153,7 +153,7 @@ class CommandLineTest extends WithCoordinator {
     assertThat(json.json().at("/images/0/name").asText()).isEqualTo(hostile);
     assertThat(json.out().lines()).hasSize(1);
     for (CliRun run : List.of(table, json)) {
-      assertThat(run.out().strip().lines()).allMatch(ForeignText::isPrintable);
+      assertThat(run.out().strip().lines()).allMatch(TextSanitizer::isPrintable);
     }
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.disk.OutputDevice;
 import io.sealift.client.disk.RunningVm;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ class DeviceExportTest extends WithTransfers {
     Path disk = Files.write(directory.resolve("moved.raw"), moved);
     importing(disk);
 
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
     exported("golden:1", volume, "--force", "--transfer=compact");
 
     assertDeviceStartsWith(disk);

@@ -11,7 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** The bodies of a request to the fake agent, and of its answer. */
-record ExchangeWire(HttpExchange exchange) implements SealedChannel.Wire {
+record ExchangeWire(HttpExchange exchange) implements SealedChannel.ByteTransport {
   @Override
   @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array.
   public void write(ByteBuffer frame) {

@@ -9,10 +9,10 @@ import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.transfer.ChannelSource;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -32,8 +32,8 @@ import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SegmentTransfer;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.Transfer;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.signature.Hashes;
@@ -177,14 +177,14 @@ final class FakeAgent implements AutoCloseable {
       String id = "transfer-" + announced.incrementAndGet();
       expected.put(
           "Sealift-Transfer " + id,
-          new Expected(ticket.get(), start.key(), start.transfer().orElse(Transfer.FULL)));
+          new Expected(ticket.get(), start.key(), start.transfer().orElse(TransferMode.FULL)));
       Endpoint blocks = new Endpoint("127.0.0.1", blockPort.getAddress().getPort());
       json(exchange, StrictJson.mapper().writeValueAsString(new SegmentTransfer.Ready(blocks, id)));
     }
   }
 
   private Optional<TransferTicket.OfUser> ticket(HttpExchange exchange) {
-    TicketVerifier verifier = new TicketVerifier(new SteadyClock());
+    TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
     verifier.trust(coordinator.ticketKey(), Duration.ZERO);
     String text = exchange.getRequestHeaders().getFirst("Authorization");
     try {
@@ -196,7 +196,7 @@ final class FakeAgent implements AutoCloseable {
   }
 
   /** A transfer or a read session that was announced. */
-  private record Expected(TransferTicket.OfUser ticket, String base64Key, Transfer transfer) {
+  private record Expected(TransferTicket.OfUser ticket, String base64Key, TransferMode transfer) {
     byte[] key() {
       return Base64.getDecoder().decode(base64Key);
     }
@@ -264,8 +264,8 @@ final class FakeAgent implements AutoCloseable {
         channel.refuse(status, refusal);
       } else if (announcement.ticket() instanceof TransferTicket.Upload ticket) {
         try {
-          ChannelSource source =
-              new ChannelSource(channel, ticket.geometry(), segment, received::addAndGet);
+          ChannelSegmentSource source =
+              new ChannelSegmentSource(channel, ticket.geometry(), segment, received::addAndGet);
           if (atStart.goesOn(channel)) {
             upload(source, announcement.transfer(), ticket, segment);
           } else {
@@ -300,7 +300,7 @@ final class FakeAgent implements AutoCloseable {
 
   private Disk open(String snapshotId, byte[] bytes) {
     return new FileDisk(
-        new FileDisk.Bytes() {
+        new FileDisk.SparseFile() {
           @Override
           public long sizeBytes() {
             return bytes.length;
@@ -322,7 +322,7 @@ final class FakeAgent implements AutoCloseable {
   }
 
   private void upload(
-      ChannelSource source, Transfer transfer, TransferTicket.Upload ticket, int segment)
+      ChannelSegmentSource source, TransferMode transfer, TransferTicket.Upload ticket, int segment)
       throws FailureException {
     String snapshotId = ticket.snapshotId().value();
     String older = ticket.base().map(SnapshotId::value).orElse("");
@@ -337,21 +337,21 @@ final class FakeAgent implements AutoCloseable {
                 plain,
                 block.number() * geometry.blockSizeBytes(),
                 block.length());
-    try (OlderVersion version =
-            older.isEmpty() || transfer == Transfer.FULL
-                ? OlderVersion.none()
-                : OlderVersion.open(() -> open(older, disk(older)), geometry);
+    try (DeltaBase version =
+            older.isEmpty() || transfer == TransferMode.FULL
+                ? DeltaBase.none()
+                : DeltaBase.open(() -> open(older, disk(older)), geometry);
         CheckedBlock buffer = new CheckedBlock(geometry.blockSizeBytes())) {
       SegmentReceiver receiver =
           new SegmentReceiver(source.hashes(), writer, buffer, StopSignal.NONE);
       receiver.take(version);
       // It measures nothing, because a busy machine must not look like a slow link.
-      if ((transfer == Transfer.COMPACT || alwaysWantsUnits) && !receiver.missing().isEmpty()) {
+      if ((transfer == TransferMode.COMPACT || alwaysWantsUnits) && !receiver.missing().isEmpty()) {
         source.patch(
             receiver,
             version,
-            Pages.of(ticket.snapshotId()),
-            new UnitBuffers()::lend,
+            PageHasher.of(ticket.snapshotId()),
+            new PatchBuffers()::lend,
             StopSignal.NONE);
       }
       receiver.fetch(receiver.missing(), source);

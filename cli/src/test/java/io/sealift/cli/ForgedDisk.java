@@ -1,7 +1,7 @@
 package io.sealift.cli;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -19,7 +19,7 @@ record ForgedDisk(Disk listed, Disk sent) implements Disk {
   }
 
   @Override
-  public Blocks dataBlocks(int segment) throws FailureException {
+  public BlockSet dataBlocks(int segment) throws FailureException {
     return listed.dataBlocks(segment);
   }
 

@@ -3,7 +3,7 @@ package io.sealift.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +166,7 @@ class ImportAndExportTest extends WithTransfers {
 
     change(system, 3);
     CliRun byCommand = importing(system, "--transfer", "full");
-    coordinator.restartWith(Transfer.FULL);
+    coordinator.restartWith(TransferMode.FULL);
     change(system, 0);
     CliRun bySetting = importing(system);
 
@@ -197,7 +197,7 @@ class ImportAndExportTest extends WithTransfers {
   /** The files of a rebuilt disk lie at other places. */
   @Test
   void aRebuiltImageSendsOnlyItsNewPagesOverASlowLink() throws IOException {
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
     Path system = disk("system.raw", 1 << 20, 0, 1, 2, 3);
     importing(system);
     agent.received.set(0);

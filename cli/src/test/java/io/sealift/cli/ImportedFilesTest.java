@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.client.disk.FileReplacement;
 import io.sealift.client.disk.OutputDevice;
-import io.sealift.client.disk.ReplacedFile;
 import io.sealift.client.disk.RunningVm;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -141,7 +141,8 @@ class ImportedFilesTest extends WithTransfers {
   void theFileOfALoopDeviceIsNotReplaced() throws Exception {
     String device = program("losetup", "-f", "--show", raw.toString());
     try {
-      assertThatThrownBy(() -> ReplacedFile.check(raw)).hasMessageContaining("in use as " + device);
+      assertThatThrownBy(() -> FileReplacement.check(raw))
+          .hasMessageContaining("in use as " + device);
     } finally {
       program("losetup", "-d", device);
     }

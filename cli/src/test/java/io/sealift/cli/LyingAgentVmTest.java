@@ -7,8 +7,8 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.remote.RemoteImage;
 import io.sealift.client.remote.RemoteImages;
-import io.sealift.client.report.Notes;
-import io.sealift.client.site.Sites;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.ImageId;
@@ -34,7 +34,10 @@ class LyingAgentVmTest extends WithLyingAgent {
     ApiClient client =
         new ApiClient(new ClientSettings(URI.create(proxy.endpoint() + "/"), key), Duration.ZERO);
     return new RemoteImages(
-        new Sites(client, Map.of(), Notes.to(notes::add)), "a", any -> true, Notes.to(notes::add));
+        new SiteRequestRouter(client, Map.of(), UserMessages.to(notes::add)),
+        "a",
+        any -> true,
+        UserMessages.to(notes::add));
   }
 
   private byte[] readAsVm() throws FailureException {

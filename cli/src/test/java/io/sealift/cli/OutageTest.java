@@ -7,7 +7,7 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionApi.RegionsJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +88,7 @@ class OutageTest extends WithCoordinator {
     assertThat(waiting.await(60, TimeUnit.SECONDS)).isTrue();
 
     proxy.close();
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
     engine.recover("south");
     proxy.reopen();
 

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.ApiJson;
 import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.transfer.DiskDownload;
-import io.sealift.client.transfer.PartialDisk;
+import io.sealift.client.transfer.PartialExportFile;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.net.dial.Proxies;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,14 +70,14 @@ class SlowExportTest extends WithTransfers {
     old[BLOCK + 7] ^= 1;
     System.arraycopy(disk, 3 * BLOCK, old, 3 * BLOCK + PAGE, BLOCK - PAGE);
     Files.write(output(), old);
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
 
     assertThat(received(imported(disk), "--transfer", "compact")).isEqualTo(2 * BLOCK);
   }
 
   @Test
   void blocksThatDoNotCompressCostLittleMore() throws IOException {
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
     assertThat(received(imported(random(5 * BLOCK, 1)), "--transfer", "compact"))
         .isBetween(5 * BLOCK, 5 * (BLOCK + PAGE));
   }
@@ -96,7 +96,7 @@ class SlowExportTest extends WithTransfers {
   /** The older file has six of the eight blocks. The agent keeps its blocks uncompressed. */
   @ParameterizedTest
   @CsvSource({"COMPACT, 32", "PLAIN, 32", "FULL, 128"})
-  void theSettingsOfTheClusterDecideByDefault(Transfer setting, int pages) throws IOException {
+  void theSettingsOfTheClusterDecideByDefault(TransferMode setting, int pages) throws IOException {
     byte[] disk = importedText();
     Files.write(output(), Arrays.copyOf(disk, 6 * BLOCK));
     coordinator.restartWith(setting);
@@ -120,9 +120,11 @@ class SlowExportTest extends WithTransfers {
     Path file = directory.resolve("out.raw.part");
     DiskDownload download =
         new DiskDownload(
-            new DiskDownload.Route(offer, () -> offer, 1, Duration.ZERO, Transfer.PLAIN), 0);
-    try (PartialDisk part =
-        PartialDisk.open(
+            new DiskDownload.DownloadSettings(
+                offer, () -> offer, 1, Duration.ZERO, TransferMode.PLAIN),
+            0);
+    try (PartialExportFile part =
+        PartialExportFile.open(
             file, download.hashes((done, total) -> {}), new DiskLayout.Raw(8L * BLOCK))) {
       List<String> states = new CopyOnWriteArrayList<>();
       agent.fault =
@@ -173,7 +175,8 @@ class SlowExportTest extends WithTransfers {
                     disk.uploaded())));
     DiskDownload download =
         new DiskDownload(
-            new DiskDownload.Route(first, () -> honest, 1, Duration.ofMinutes(1), Transfer.PLAIN),
+            new DiskDownload.DownloadSettings(
+                first, () -> honest, 1, Duration.ofMinutes(1), TransferMode.PLAIN),
             0);
 
     assertThatThrownBy(() -> download.hashes((done, total) -> {}))

@@ -9,7 +9,7 @@ import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferOffer;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class UploadTest extends WithTransfers {
     for (int page = 3; page < disk.length / PAGE; page++) {
       System.arraycopy(old, random.nextInt(old.length / PAGE) * PAGE, disk, page * PAGE, PAGE);
     }
-    coordinator.restartWith(Transfer.AUTO);
+    coordinator.restartWith(TransferMode.AUTO);
     Path file = directory.resolve("in.raw");
     importing(Files.write(file, old));
 
@@ -103,7 +103,7 @@ class UploadTest extends WithTransfers {
               size -> new SnapshotGeometry(size, BLOCK, 4 * BLOCK),
               (done, total) -> {});
       var unused =
-          new ImageUpload(hashed, 1, Duration.ofMinutes(1), Transfer.PLAIN)
+          new ImageUpload(hashed, 1, Duration.ofMinutes(1), TransferMode.PLAIN)
               .run(
                   TransferOffer.ofUpload(client, json("job list").findValue("jobId").asText()),
                   (done, total) -> {

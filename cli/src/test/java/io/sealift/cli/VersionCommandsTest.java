@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.Waits;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.api.MemoryCoordinator;
@@ -55,8 +55,8 @@ class VersionCommandsTest extends WithCoordinator {
     engine.stop("west");
     String job = copying("west");
     List<String> notes = new ArrayList<>();
-    Waits waits =
-        new Waits(
+    WaitReasonTracker waits =
+        new WaitReasonTracker(
             line -> {
               notes.add(line);
               Thread.currentThread().interrupt();
@@ -72,9 +72,9 @@ class VersionCommandsTest extends WithCoordinator {
                     client,
                     job,
                     waits,
-                    new ProgramName(
+                    new CommandHints(
                         "sealift", List.of(), false, Optional.empty(), Optional.empty()))
-                ::untilStarted)
+                ::awaitStart)
         .isInstanceOf(InterruptedException.class);
 
     assertThat(notes).containsExactly("waiting for west: region west is offline");

@@ -7,7 +7,7 @@ import io.sealift.client.ApiJson;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
@@ -34,8 +34,8 @@ public abstract class WithCoordinator {
   }
 
   /** The setting {@code copy.transfer}. */
-  protected Transfer transfer() {
-    return Transfer.AUTO;
+  protected TransferMode transfer() {
+    return TransferMode.AUTO;
   }
 
   @BeforeEach

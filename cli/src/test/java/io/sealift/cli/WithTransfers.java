@@ -4,7 +4,7 @@ import static io.sealift.testing.Prerequisites.requireSoftware;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.decision.MemoryEngine;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -33,8 +33,8 @@ abstract class WithTransfers extends WithCoordinator {
 
   /** Not "auto": a busy machine would look like a slow link, and change the bytes that cross. */
   @Override
-  protected Transfer transfer() {
-    return Transfer.PLAIN;
+  protected TransferMode transfer() {
+    return TransferMode.PLAIN;
   }
 
   @BeforeEach

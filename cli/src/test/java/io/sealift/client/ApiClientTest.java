@@ -11,8 +11,8 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.JobApi;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
@@ -106,7 +106,7 @@ class ApiClientTest {
   void aRequestThatTheJdkHasSentTwiceIsNoRefusal() {
     byte[] refusal =
         StrictJson.bytes(
-            ErrorJson.of(Refusal.of(Reason.NONCE_USED, "x-acs-signature-nonce"), "r-1"));
+            ErrorJson.of(Refusal.of(RefusalReason.NONCE_USED, "x-acs-signature-nonce"), "r-1"));
     ApiClient client =
         clientOf(
             exchange -> {

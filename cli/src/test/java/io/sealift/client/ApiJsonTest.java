@@ -15,7 +15,7 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.KeyApi;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionChange;
@@ -57,10 +57,10 @@ class ApiJsonTest {
           HoldApi.class);
 
   private record Sample(
-      Open<JobState> state,
-      Optional<Open<KeyReference>> key,
-      List<Open<Endpoint>> addresses,
-      Map<String, Open<JobKind>> kinds,
+      OpenEnum<JobState> state,
+      Optional<OpenEnum<KeyReference>> key,
+      List<OpenEnum<Endpoint>> addresses,
+      Map<String, OpenEnum<JobKind>> kinds,
       WeeklyHours hours,
       List<Part> parts) {}
 
@@ -152,7 +152,7 @@ class ApiJsonTest {
 
   private static void collect(Type type, Set<Class<?>> types) {
     if (type instanceof ParameterizedType container) {
-      if (container.getRawType() != Open.class) {
+      if (container.getRawType() != OpenEnum.class) {
         Stream.of(container.getActualTypeArguments()).forEach(each -> collect(each, types));
       }
     } else if (type instanceof Class<?> plain

@@ -5,7 +5,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class RestFailureTest {
             : new RestFailure(
                 status,
                 new ErrorJson(
-                    new Open<>(code),
+                    new OpenEnum<>(code),
                     empty(),
                     empty(),
                     Optional.of(field),
@@ -41,7 +41,7 @@ class RestFailureTest {
                     "",
                     ""));
 
-    assertThat(failure.isDecision()).isEqualTo(isDecision);
+    assertThat(failure.isFinalRefusal()).isEqualTo(isDecision);
   }
 
   @Test
@@ -52,6 +52,6 @@ class RestFailureTest {
         new RestFailure(404, ApiJson.decode(older.getBytes(UTF_8), ErrorJson.class));
 
     assertThat(failure.reason()).isEqualTo("no such job");
-    assertThat(failure.isDecision()).isTrue();
+    assertThat(failure.isFinalRefusal()).isTrue();
   }
 }

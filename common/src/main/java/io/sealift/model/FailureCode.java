@@ -7,90 +7,90 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
  * whether to try again.
  */
 public enum FailureCode {
-  KEY_NOT_FOUND(Cure.USER),
-  KEY_DISABLED(Cure.USER),
-  KEY_PENDING_DELETION(Cure.USER),
-  KEY_FOREIGN(Cure.USER),
-  KEY_SERVICE_UNAVAILABLE(Cure.TIME),
+  KEY_NOT_FOUND(RecoveryKind.USER),
+  KEY_DISABLED(RecoveryKind.USER),
+  KEY_PENDING_DELETION(RecoveryKind.USER),
+  KEY_FOREIGN(RecoveryKind.USER),
+  KEY_SERVICE_UNAVAILABLE(RecoveryKind.TIME),
   /** The target region's store has too little space. */
-  NO_SPACE(Cure.USER),
+  NO_SPACE(RecoveryKind.USER),
   /** A segment does not fit into the account's quota in the target region. */
-  QUOTA_EXCEEDED(Cure.USER),
+  QUOTA_EXCEEDED(RecoveryKind.USER),
   /** The target region's store cannot be written. */
-  STORE_FAILED(Cure.ANOTHER_TRY),
+  STORE_FAILED(RecoveryKind.ANOTHER_TRY),
   /** An S3 server does not answer, throttles, or refuses the agent. Or a disk is read-only. */
-  STORE_UNAVAILABLE(Cure.TIME),
+  STORE_UNAVAILABLE(RecoveryKind.TIME),
   /** No agent of the source region answers, or the connection broke. */
-  SOURCE_UNREACHABLE(Cure.TIME),
+  SOURCE_UNREACHABLE(RecoveryKind.TIME),
   /** The source's snapshot or one of its segments is gone. */
-  SOURCE_GONE(Cure.USER),
+  SOURCE_GONE(RecoveryKind.USER),
   /** A share was revoked, the account was disabled, or the region no longer accepts such copies. */
-  RIGHT_WITHDRAWN(Cure.USER),
+  RIGHT_WITHDRAWN(RecoveryKind.USER),
   /** A file or a block is missing or altered in the source's store. */
-  SOURCE_CORRUPT(Cure.USER),
+  SOURCE_CORRUPT(RecoveryKind.USER),
   /** The source has sent authentic bytes, but not those that the digest names. */
-  DIGEST_MISMATCH(Cure.USER),
+  DIGEST_MISMATCH(RecoveryKind.USER),
   /**
    * The network altered a block. Retried like an outage, so that a bad network cannot fail a copy.
    */
-  TRANSFER_CORRUPT(Cure.TIME),
+  TRANSFER_CORRUPT(RecoveryKind.TIME),
   /** An agent refused the ticket, because it has expired or is unknown. */
-  TICKET_REFUSED(Cure.TIME),
+  TICKET_REFUSED(RecoveryKind.TIME),
   /**
    * The task has no ticket for its agent, because the agent registered after the task was
    * published.
    */
-  NO_TICKET(Cure.ANOTHER_TRY),
+  NO_TICKET(RecoveryKind.ANOTHER_TRY),
   /** The user paused the target; the attempt gave its segment back. */
-  PAUSED(Cure.ANOTHER_TRY),
-  CANCELLED(Cure.USER),
+  PAUSED(RecoveryKind.ANOTHER_TRY),
+  CANCELLED(RecoveryKind.USER),
   /** The user's file cannot be read or written, or has changed during its import. */
-  FILE_REFUSED(Cure.USER),
+  FILE_REFUSED(RecoveryKind.USER),
   /** Nothing was uploaded to an import for a long time. */
-  UPLOAD_ABANDONED(Cure.USER),
+  UPLOAD_ABANDONED(RecoveryKind.USER),
   /** The agent is stopping, and gave its segment back. */
-  AGENT_STOPPING(Cure.ANOTHER_TRY),
+  AGENT_STOPPING(RecoveryKind.ANOTHER_TRY),
   /** The region has no agent, or none took the task in time. */
-  NO_AGENT(Cure.ANOTHER_TRY),
+  NO_AGENT(RecoveryKind.ANOTHER_TRY),
   /** An attempt hangs, usually in a read or write that does not return. */
-  STALLED(Cure.TIME),
+  STALLED(RecoveryKind.TIME),
   /** After a restore, the region is not compared with its store yet. Only a reason for waiting. */
-  REGION_RESTORED(Cure.TIME),
+  REGION_RESTORED(RecoveryKind.TIME),
   /** The target's region, or that of its source, was removed from the cluster. */
-  REGION_REMOVED(Cure.USER),
+  REGION_REMOVED(RecoveryKind.USER),
   /** The region's hub does not have the image. */
-  NOT_AT_HUB(Cure.USER),
+  NOT_AT_HUB(RecoveryKind.USER),
   /** The region's bandwidth calendar allows no transfers now. */
-  BANDWIDTH_OFF(Cure.TIME),
+  BANDWIDTH_OFF(RecoveryKind.TIME),
   /** The client of an import has stopped sending. */
-  NO_DATA(Cure.USER),
+  NO_DATA(RecoveryKind.USER),
   /**
    * A machine needs a newer release of Sealift. The work goes on after its upgrade. Also used for
    * codes that only a newer release knows, because a code decides what happens next.
    */
   @JsonEnumDefaultValue
-  NEEDS_UPGRADE(Cure.TIME),
+  NEEDS_UPGRADE(RecoveryKind.TIME),
   /** The agent does not know this message or format version. */
-  UNSUPPORTED(Cure.USER),
+  UNSUPPORTED(RecoveryKind.USER),
   /** A defect: see the log of the agent. */
-  INTERNAL(Cure.ANOTHER_TRY);
+  INTERNAL(RecoveryKind.ANOTHER_TRY);
 
-  private enum Cure {
+  private enum RecoveryKind {
     /** Something outside the task is not available, and will return. */
     TIME,
     ANOTHER_TRY,
     USER
   }
 
-  private final Cure cure;
+  private final RecoveryKind cure;
 
-  FailureCode(Cure cure) {
+  FailureCode(RecoveryKind cure) {
     this.cure = cure;
   }
 
   /** Whether another attempt may succeed without a change by the user. */
   public boolean retryable() {
-    return cure != Cure.USER;
+    return cure != RecoveryKind.USER;
   }
 
   /**
@@ -98,7 +98,7 @@ public enum FailureCode {
    * and the failure does not count against the task.
    */
   public boolean isOutage() {
-    return cure == Cure.TIME;
+    return cure == RecoveryKind.TIME;
   }
 
   /** Whether a region's S3 server or key service is unavailable. All kinds of work wait for it. */
@@ -107,7 +107,8 @@ public enum FailureCode {
   }
 
   /**
-   * Whether a damaged source snapshot can cause this failure. That includes {@code KEY_NOT_FOUND}, because an altered manifest may name a key that does not exist.
+   * Whether a damaged source snapshot can cause this failure. That includes {@code KEY_NOT_FOUND},
+   * because an altered manifest may name a key that does not exist.
    */
   public boolean mayBeDamage() {
     return blamesSource() || this == SOURCE_GONE || this == KEY_NOT_FOUND;

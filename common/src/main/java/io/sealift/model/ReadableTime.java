@@ -53,7 +53,10 @@ public final class ReadableTime {
         : time.toString();
   }
 
-  /** Whether the instant can be formatted as a date. The range of {@code Instant} is a year wider than that of dates, and a site can report any instant. */
+  /**
+   * Whether the instant can be formatted as a date. The range of {@code Instant} is a year wider
+   * than that of dates, and a site can report any instant.
+   */
   private static boolean hasDate(Instant time) {
     return time.isAfter(LocalDateTime.MIN.toInstant(ZoneOffset.MIN))
         && time.isBefore(LocalDateTime.MAX.toInstant(ZoneOffset.MAX));

@@ -10,7 +10,8 @@ public final class SortedLists {
   private SortedLists() {}
 
   /**
-   * Returns the index of the first element that matches the predicate, or the size if there is none.
+   * Returns the index of the first element that matches the predicate, or the size if there is
+   * none.
    *
    * @param isReached if it holds for an element, it must hold for all later ones
    */

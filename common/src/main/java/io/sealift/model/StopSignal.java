@@ -11,8 +11,12 @@ public interface StopSignal {
   /** The longest wait between two checks, in milliseconds. */
   long CHECK_MILLIS = 100;
 
-  /** Returns if the work should continue.
- * @throws FailureException if the work must stop, with a reason such as {@code CANCELLED}, {@code PAUSED} or {@code AGENT_STOPPING} */
+  /**
+   * Returns if the work should continue.
+   *
+   * @throws FailureException if the work must stop, with a reason such as {@code CANCELLED}, {@code
+   *     PAUSED} or {@code AGENT_STOPPING}
+   */
   void check() throws FailureException;
 
   /** Whether the work hangs and was given up. Other work may then use its slots. */

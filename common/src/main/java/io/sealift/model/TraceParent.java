@@ -83,7 +83,7 @@ public record TraceParent(String traceId, String spanId, boolean sampled) {
         .orElseThrow(() -> new IllegalArgumentException("must be a W3C traceparent"));
   }
 
-  public TraceParent at(String otherSpanId) {
+  public TraceParent withSpanId(String otherSpanId) {
     return new TraceParent(traceId, otherSpanId, sampled);
   }
 

@@ -106,7 +106,7 @@ class TraceParentTest {
 
   @Test
   void anotherSpanIsOfTheSameTrace() {
-    TraceParent other = new TraceParent(TRACE, SPAN, true).at("b7ad6b7169203331");
+    TraceParent other = new TraceParent(TRACE, SPAN, true).withSpanId("b7ad6b7169203331");
 
     assertThat(other.header()).isEqualTo("00-" + TRACE + "-b7ad6b7169203331-01");
   }

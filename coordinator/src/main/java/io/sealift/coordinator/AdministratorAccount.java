@@ -2,7 +2,7 @@ package io.sealift.coordinator;
 
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.engine.EffectMessages;
+import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.model.AccountId;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>An existing account gets only a key that this process has created. An older file may hold a
  * key that was deleted, disabled or suspended since. Thread-safe.
  */
-final class AdministratorAccount implements EffectMessages.Administrator {
+final class AdministratorAccount implements OutboxMessageFactory.Administrator {
   private static final Logger LOGGER = LoggerFactory.getLogger(AdministratorAccount.class);
   private final Path file;
   private final IdSource ids;

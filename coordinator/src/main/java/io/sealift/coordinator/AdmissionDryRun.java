@@ -1,16 +1,16 @@
 package io.sealift.coordinator;
 
 import io.sealift.coordinator.api.rest.DryRun;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.query.PastCopies;
-import io.sealift.coordinator.query.RegionViews;
+import io.sealift.coordinator.query.CopyEstimator;
+import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
-import io.sealift.coordinator.rules.CopyRules.Survey;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.CopyRules.DryRunResult;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
@@ -25,7 +25,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.LinkProbe;
@@ -41,19 +41,19 @@ import java.util.stream.Stream;
 /**
  * Answers dry runs. It uses the same checks as the engine, and the free space that agents report.
  */
-public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource clock)
+public record AdmissionDryRun(EnginePolicy policy, LiveAgents agents, InstantSource clock)
     implements DryRun {
   @Override
   public List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request) {
-    Survey survey =
-        new CopyRules(state, policy.catalog(), policy.maxTargets(), account).survey(request);
+    DryRunResult survey =
+        new CopyRules(state, policy.catalog(), policy.maxTargets(), account).dryRun(request);
     return IntStream.range(0, request.targets().size())
         .mapToObj(i -> planned(state, account, request, i, survey))
         .toList();
   }
 
   private PlannedTarget planned(
-      ClusterState state, AccountId account, CopyRequest request, int number, Survey survey) {
+      ClusterState state, AccountId account, CopyRequest request, int number, DryRunResult survey) {
     RegionId region = new RegionId(request.targets().get(number).region());
     CopyPlan plan = survey.plan();
     Optional<CopyPlan.Target> target =
@@ -70,17 +70,17 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
             .map(AgentRegistered::storeFreeBytes);
     List<SnapshotId> bases =
         target
-            .map(planned -> new OlderVersions(state).planned(account, plan, planned))
+            .map(planned -> new DeltaBaseSelector(state).planned(account, plan, planned))
             .orElse(List.of());
-    PastCopies past =
-        new PastCopies(
+    CopyEstimator past =
+        new CopyEstimator(
             state,
             account,
             plan.sourceRegion(),
             region,
             target.flatMap(CopyPlan.Target::version).map(VersionId::nameId),
             !bases.isEmpty());
-    List<RegionId> route = Hubs.route(state, plan.sourceSnapshots(), region);
+    List<RegionId> route = HubRouting.route(state, plan.sourceSnapshots(), region);
     Optional<Long> limit = rate(state, plan, region);
     Optional<Long> measured =
         agents
@@ -110,11 +110,11 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         target
             .map(CopyPlan.Target::keyReference)
             .filter(key -> !key.equals(KeyReference.DEFAULT))
-            .map(Open::of),
+            .map(OpenEnum::of),
         target.map(planned -> KeyDisplayNames.nameOf(state, planned.keyReference())),
         bases.stream()
             .findFirst()
-            .flatMap(disk -> new OlderVersions(state).describe(account, disk)),
+            .flatMap(disk -> new DeltaBaseSelector(state).describe(account, disk)),
         transferred,
         seconds,
         secondsToTransfer(past, limit, measured, plan.bytes())
@@ -127,7 +127,11 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
   }
 
   private Optional<TargetProblem> problem(
-      ClusterState state, Survey survey, int number, List<RegionId> route, Optional<Long> free) {
+      ClusterState state,
+      DryRunResult survey,
+      int number,
+      List<RegionId> route,
+      Optional<Long> free) {
     RegionId region = route.get(route.size() - 1);
     String field = "targets[" + number + "].region";
     return Optional.ofNullable(survey.refused().get(region))
@@ -163,7 +167,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
         .or(() -> agents.outage(region, clock.instant()).map(why -> "waits: " + why))
         .or(
             () ->
-                RegionViews.writeProblem(agents.aliveIn(region, clock.instant()))
+                RegionJsonMapper.writeProblem(agents.aliveIn(region, clock.instant()))
                     .map(problem -> "may wait: " + problem.words()))
         // A wait is not certain, because a source that cannot write may still read.
         .or(
@@ -206,7 +210,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
    * had none, or another one.
    */
   private static Optional<Long> secondsToTransfer(
-      PastCopies past, Optional<Long> limit, Optional<Long> measured, long bytes) {
+      CopyEstimator past, Optional<Long> limit, Optional<Long> measured, long bytes) {
     Function<Long, Long> seconds = rate -> (long) Math.ceil((double) bytes / Math.max(1, rate));
     return longer(
         past.secondsToTransfer(bytes).or(() -> measured.map(seconds)), limit.map(seconds));
@@ -233,7 +237,7 @@ public record AdmissionDryRun(Policy policy, LiveAgents agents, InstantSource cl
     int before = 0;
     for (TargetCopy target : state.work().openTargets()) {
       if (target.region().equals(region)) {
-        running += target.account().equals(account) && target.takesPlace() ? 1 : 0;
+        running += target.account().equals(account) && target.countsAsRunning() ? 1 : 0;
         before +=
             state.queue().contains(target.id()) && priority(state, target) >= priority ? 1 : 0;
       }

@@ -5,10 +5,10 @@ import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.runtime.telemetry.CertificateGauges;
-import io.sealift.security.tls.ApiCertificates;
+import io.sealift.security.tls.ApiCertificateSelector;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateMonitor;
-import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
@@ -30,7 +30,7 @@ record ApiPorts(int api, int metrics) {
       throws IOException, InterruptedException {
     Vertx vertx = ApiServer.newVertx(settings.api());
     opened.accept(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
-    Optional<ApiCertificates> shown =
+    Optional<ApiCertificateSelector> shown =
         settings.certificate().isEmpty()
             ? Optional.empty()
             : Optional.of(certificates(settings, services, opened));
@@ -42,7 +42,7 @@ record ApiPorts(int api, int metrics) {
     return new ApiPorts(api, metrics);
   }
 
-  private static ApiCertificates certificates(
+  private static ApiCertificateSelector certificates(
       CoordinatorSettings settings, ApiServices services, Consumer<AutoCloseable> opened)
       throws IOException {
     InstantSource clock = services.clock();
@@ -64,7 +64,7 @@ record ApiPorts(int api, int metrics) {
         services.telemetry().registry(), "api", clock, () -> shown.get().expiresAt());
     services.certificates().watch(Holder.API, () -> shown.get().certificate());
     services.certificates().watchApiFiles(configured::problem);
-    return new ApiCertificates(shown, own::current);
+    return new ApiCertificateSelector(shown, own::current);
   }
 
   /** The coordinator's certificate from the cluster's authority, if it has one. */
@@ -76,7 +76,7 @@ record ApiPorts(int api, int metrics) {
             .flatMap(own -> AuthoritySettings.coordinatorIn(own.directory()))
             .or(settings.kafka()::clientCertificate);
     return file.isPresent()
-            && ClusterSockets.authorityName(Pem.certificates(file.get()).get(0)).isPresent()
+            && ClusterSocketFactory.authorityName(Pem.certificates(file.get()).get(0)).isPresent()
         ? Optional.of(new CertificateFiles(file.get(), file.get()))
         : Optional.empty();
   }

@@ -1,46 +1,46 @@
 package io.sealift.coordinator;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.coordinator.access.ManagedKafkaAccess;
+import io.sealift.coordinator.access.KafkaAccessReconciler;
 import io.sealift.coordinator.access.RemovedRegions;
-import io.sealift.coordinator.account.AccessKeyMint;
+import io.sealift.coordinator.account.AccessKeyFactory;
+import io.sealift.coordinator.account.AccessKeyUseTracker;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.account.RecordAuthenticator;
-import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.ApiServices;
 import io.sealift.coordinator.audit.CoordinatorAudit;
-import io.sealift.coordinator.audit.KeyNames;
+import io.sealift.coordinator.audit.KeyRegionLookup;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.HeadOfficeBackup.MachineFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.JobDecider;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.CommandSender;
-import io.sealift.coordinator.engine.EffectMessages;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
-import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.engine.KafkaArchive;
 import io.sealift.coordinator.engine.KafkaCommandSender;
-import io.sealift.coordinator.engine.RoomForCommands;
-import io.sealift.coordinator.engine.TaskLag;
+import io.sealift.coordinator.engine.OutboxMessageFactory;
+import io.sealift.coordinator.engine.SpaceCheckingCommandSender;
+import io.sealift.coordinator.engine.TaskLagMonitor;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
-import io.sealift.coordinator.engine.UserEvents;
+import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.ProgressFeed;
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.request.KafkaNonceLog;
-import io.sealift.coordinator.site.KafkaViews;
+import io.sealift.coordinator.site.KafkaSiteMessenger;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
@@ -49,11 +49,11 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.AgentListener;
-import io.sealift.net.kafka.BrokerDisks;
+import io.sealift.net.kafka.AgentRegistrationListener;
+import io.sealift.net.kafka.BrokerDiskMonitor;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.KafkaWait;
+import io.sealift.net.kafka.KafkaStartupWait;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.TopicMonitor;
 import io.sealift.net.kafka.TopicReader;
@@ -62,7 +62,7 @@ import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.signature.AccessKey;
@@ -96,20 +96,20 @@ public final class Coordinator implements AutoCloseable {
   private final Clock clock = Clock.systemUTC();
   private final IdSource ids = new RandomIdSource();
   private final ClusterView view = new ClusterView();
-  private final OperationWatch operations = new OperationWatch(view);
+  private final CompletionWaiter operations = new CompletionWaiter(view);
   private final LiveAgents agents = new LiveAgents();
   private final NonceCache nonces = new NonceCache(view);
-  private final LastUses lastUses = new LastUses();
+  private final AccessKeyUseTracker lastUses = new AccessKeyUseTracker();
   private final ProgressAggregator progress = new ProgressAggregator();
   private final CoordinatorSettings settings;
   private final String coordinatorId;
   private final AdministratorAccount administrator;
   private final SecretSealer sealer;
-  private final JournalMark mark;
+  private final JournalHighWaterMark mark;
   private final Telemetry telemetry;
   private final CoordinatorAudit audits;
-  private final Policy policy;
-  private final ManagedKafkaAccess kafkaAccess;
+  private final EnginePolicy policy;
+  private final KafkaAccessReconciler kafkaAccess;
   private final ClusterCertificates certificates;
   private final ClusterBackups backups;
   private final CountDownLatch accounts = new CountDownLatch(1);
@@ -123,25 +123,25 @@ public final class Coordinator implements AutoCloseable {
     Directories.create(settings.dataDirectory());
     CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
     // Open the mark before writing any file, because it refuses a cluster of another format.
-    this.mark = JournalMark.open(files.journalMark());
+    this.mark = JournalHighWaterMark.open(files.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
     this.sealer = SecretSealer.open(files.secrets());
     this.administrator = new AdministratorAccount(files.administrator(), ids, sealer, clock);
     var trail = AuditTrail.open(settings.audit(), coordinatorId, telemetry.registry(), ids, clock);
-    this.audits = opened(new CoordinatorAudit(trail, KeyNames.of(view)));
+    this.audits = opened(new CoordinatorAudit(trail, KeyRegionLookup.of(view)));
     RemovedRegions removals = new RemovedRegions(files.removedRegions());
     this.policy =
-        new Policy(
+        new EnginePolicy(
             settings.maxTargets(),
             settings.runningPerRegion(),
             settings.archiveAfter(),
             settings.catalog(),
-            removals.before(settings.regions()));
+            removals.withConfigured(settings.regions()));
     String servers = settings.kafka().bootstrapServers();
     this.kafkaAccess =
         opened(
-            new ManagedKafkaAccess(
+            new KafkaAccessReconciler(
                 settings.kafka(),
                 settings.authority().flatMap(own -> own.kafkaAdmin(servers)),
                 (short) settings.replicationFactor(),
@@ -159,14 +159,14 @@ public final class Coordinator implements AutoCloseable {
     KafkaSettings kafka = settings.kafka();
     KafkaHealth health = new KafkaHealth(telemetry.registry());
     certificates.watchKafka(kafka, telemetry.registry());
-    new KafkaWait(kafka, waits).untilReachable();
+    new KafkaStartupWait(kafka, waits).untilReachable();
     kafkaAccess.prepare(List.of());
     KafkaCommandSender sender = opened(new KafkaCommandSender(kafka, ids));
     TicketSigner tickets = new TicketSigner(coordinatorId);
     JournalFollower followed = new JournalFollower(view, entity -> seen(entity, sender));
     TopicReader journal = opened(TopicReader.ofJournal(kafka, health, followed, clock));
     journal.awaitCaughtUp(JOURNAL_TIMEOUT);
-    StartChecks checks = new StartChecks(settings, view, mark, sealer);
+    StartupChecks checks = new StartupChecks(settings, view, mark, sealer);
     checks.run();
     isCaughtUp = true;
     Supplier<Set<RegionId>> regions = () -> followed.regionsWith(policy.knownRegions());
@@ -176,10 +176,12 @@ public final class Coordinator implements AutoCloseable {
     var announcer = opened(TicketKeyAnnouncer.start(kafka, tickets, view, health, clock, interval));
     JobEngine engine = opened(startEngine(kafka, tickets, health, followed));
     announcer.stopWhen(() -> engine.failure().isPresent());
-    announcer.passOn(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
-    KafkaViews views = opened(new KafkaViews(kafka, followed, engine));
-    opened(agents.diagnoses().keepIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
-    AgentListener listener = new AgentListener(agents, clock, clock).observedBy(this::heard);
+    announcer.publishAddresses(agents, clock, () -> engine.isOwner() && !health.isUnreachable());
+    KafkaSiteMessenger views = opened(new KafkaSiteMessenger(kafka, followed, engine));
+    opened(
+        agents.diagnoses().persistIn(new CoordinatorFiles(settings.dataDirectory()).diagnoses()));
+    AgentRegistrationListener listener =
+        new AgentRegistrationListener(agents, clock, clock).observedBy(this::heard);
     listener.observedBy((message, at) -> views.answer(message, at, agents, clock.instant()));
     Supplier<List<String>> topics = () -> regions.get().stream().map(Topics::agents).toList();
     opened(TopicReader.following(Optional.empty(), kafka, topics, health, listener));
@@ -206,14 +208,17 @@ public final class Coordinator implements AutoCloseable {
                 .or(view::outdated)
                 .or(nonceLog::failure)
                 .or(engine::failure)
-                .or(engine::standstill);
+                .or(engine::stallReason);
     checks.awaitAccounts(accounts, engine, regions.get());
     kafkaAccess.start();
     certificates.start(announcer::publish);
     views.start(policy.catalog(), sealer, agents, clock);
     opened(backups).start(views.forBackups(agents, clock));
-    opened(new Schedule("last-uses"))
-        .repeat(LastUses.INTERVAL, LastUses.INTERVAL, () -> lastUses.record(view, sender));
+    opened(new BackgroundScheduler("last-uses"))
+        .repeat(
+            AccessKeyUseTracker.INTERVAL,
+            AccessKeyUseTracker.INTERVAL,
+            () -> lastUses.flush(view, sender));
     startApi(sender, archive, nonceLog, tickets, health, failure);
     LOGGER
         .atInfo()
@@ -233,7 +238,7 @@ public final class Coordinator implements AutoCloseable {
     TopicMonitor topics =
         opened(TopicMonitor.start(kafka, health, Principals.COORDINATOR, regions, replaced));
     meters.gauge(MetricNames.KAFKA_UNDERREPLICATED, topics, TopicMonitor::underreplicated);
-    opened(TaskLag.start(kafka, regions, meters));
+    opened(TaskLagMonitor.start(kafka, regions, meters));
   }
 
   /**
@@ -247,9 +252,11 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /** Like {@link #start(CoordinatorSettings, Telemetry)}, but reports each reason to wait for Kafka to {@code waits}, and adds the machine's files to backups.
- * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
-
+  /**
+   * Like {@link #start(CoordinatorSettings, Telemetry)}, but reports each reason to wait for Kafka
+   * to {@code waits}, and adds the machine's files to backups.
+   *
+   * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
    */
   public static Coordinator start(
       CoordinatorSettings settings,
@@ -271,14 +278,14 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void heard(AgentMessage message, Instant at) {
-    certificates.heard(message);
+    certificates.onAgentMessage(message);
     if (agents.admits(message.region(), at)) {
-      backups.heard(message);
+      backups.onAgentMessage(message);
     }
-    agents.links().heard(message);
-    agents.diagnoses().heard(message, at);
-    agents.views().heard(message, at);
-    lastUses.heard(view, message, at);
+    agents.links().onAgentMessage(message);
+    agents.diagnoses().onAgentMessage(message, at);
+    agents.views().onAgentMessage(message, at);
+    lastUses.onAgentMessage(view, message, at);
   }
 
   private void seen(Entity entity, KafkaCommandSender sender) {
@@ -287,12 +294,12 @@ public final class Coordinator implements AutoCloseable {
       accounts.countDown();
     }
     if (entity instanceof EngineClaim claim) {
-      mark.saw(claim.generation());
+      mark.recordGeneration(claim.generation());
       agents.engineClaimed(clock.instant());
     }
     // Save the position only after the replay, because each old record would cost a file write.
     if (entity instanceof JournalRevision && isCaughtUp) {
-      mark.reached(view.read(JournalRevision::history));
+      mark.recordPosition(view.read(JournalRevision::history));
     }
     if (entity instanceof Region region) {
       agents.follow(region, clock.instant());
@@ -308,13 +315,13 @@ public final class Coordinator implements AutoCloseable {
 
   private JobEngine startEngine(
       KafkaSettings kafka, TicketSigner tickets, KafkaHealth health, JournalFollower followed) {
-    UserEvents events = new UserEvents(progress::of, ids, kafkaAccess.servesProducers());
+    UserEventRouter events = new UserEventRouter(progress::of, ids, kafkaAccess.servesProducers());
     return JobEngine.start(
         kafka,
         new JobEngine.Member(coordinatorId, CoordinatorSettings.SESSION_TIMEOUT),
         () -> new JobDecider(policy, ids, sealer.signer().verifier()),
         new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, lastUses),
-        new EffectMessages(events, tickets, sealer.signer(), administrator),
+        new OutboxMessageFactory(events, tickets, sealer.signer(), administrator),
         new JobEngine.EngineEnvironment(
             clock, telemetry.registry(), followed, mark, health, audits));
   }
@@ -329,19 +336,25 @@ public final class Coordinator implements AutoCloseable {
       throws IOException, InterruptedException {
 
     long reserve = settings.diskReserve().bytes();
-    BrokerDisks disks = opened(BrokerDisks.start(settings.kafka(), reserve, telemetry.registry()));
+    BrokerDiskMonitor disks =
+        opened(BrokerDiskMonitor.start(settings.kafka(), reserve, telemetry.registry()));
     CoordinatorHealth health = new CoordinatorHealth(kafka, failure, disks::shortage);
     ApiServices services =
         new ApiServices(
             coordinatorId,
-            new RoomForCommands(health.watching(sender), disks::shortage, clock),
+            new SpaceCheckingCommandSender(health.watching(sender), disks::shortage, clock),
             view,
             archive,
             agents,
             progress,
             new Authenticator(
-                view, sealer, nonces, nonceLog, RefusalLimit.usual(telemetry.registry()), lastUses),
-            new AccessKeyMint(sealer, ids),
+                view,
+                sealer,
+                nonces,
+                nonceLog,
+                AuthFailureLimiter.withDefaultLimit(telemetry.registry()),
+                lastUses),
+            new AccessKeyFactory(sealer, ids),
             tickets,
             new AdmissionDryRun(policy, agents, clock),
             policy.catalog(),

@@ -1,7 +1,7 @@
 package io.sealift.coordinator;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiSettings;
 import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.backup.HeadOfficeBackup;
@@ -21,8 +21,8 @@ import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.config.ExposedPort;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.config.ExposedPortCheck;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateSettings;
@@ -72,7 +72,7 @@ public record CoordinatorSettings(
     ByteSize diskReserve,
     Duration archiveAfter,
     CatalogPolicy catalog,
-    OldSignature oldSignature,
+    LegacySignaturePolicy oldSignature,
     Optional<RegionId> kmsRegion,
     Optional<CertificateFiles> certificate,
     Optional<AuthoritySettings> authority,
@@ -250,8 +250,8 @@ public record CoordinatorSettings(
   private static final List<ConfigCheck> CHECKS =
       List.of(
           CoordinatorSettings::certificateProblems,
-          new ExposedPort(BIND, CERTIFICATE, CLEAR_TEXT),
-          new ExposedPort(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
+          new ExposedPortCheck(BIND, CERTIFICATE, CLEAR_TEXT),
+          new ExposedPortCheck(MetricsAddress.BIND, CERTIFICATE, CLEAR_TEXT),
           MetricsAddress.differ(MetricsAddress.PORT, PORT),
           MetricsAddress.differ(LOOPBACK_PORT, PORT),
           MetricsAddress.differ(LOOPBACK_PORT, MetricsAddress.PORT),
@@ -264,10 +264,13 @@ public record CoordinatorSettings(
   ClusterBackups backups(HeadOfficeBackup.MachineFiles machine, ClusterView view, Clock clock) {
     CoordinatorFiles files = new CoordinatorFiles(dataDirectory);
     var source = new HeadOfficeBackup(files, new JournalTopic(kafka), machine);
-    return new ClusterBackups(files, backupDirectory, source, view, clock, new SteadyClock());
+    return new ClusterBackups(files, backupDirectory, source, view, clock, new MonotonicClock());
   }
 
-  /** Checks the API's certificate, unless the cluster's own can replace it. Sites need no public certificate, so its loss must stop neither a start nor a restore. */
+  /**
+   * Checks the API's certificate, unless the cluster's own can replace it. Sites need no public
+   * certificate, so its loss must stop neither a start nor a restore.
+   */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =
         values.find(AuthoritySettings.DIRECTORY).flatMap(AuthoritySettings::coordinatorIn);
@@ -337,7 +340,7 @@ public record CoordinatorSettings(
     return new CoordinatorSettings(
         values.find(ID),
         Set.copyOf(values.get(REGIONS)),
-        new KafkaSettings(values.get(BOOTSTRAP), values.open()),
+        new KafkaSettings(values.get(BOOTSTRAP), values.passThrough()),
         values.get(DATA),
         values.find(BACKUP_DIRECTORY),
         values.get(BIND),
@@ -350,7 +353,7 @@ public record CoordinatorSettings(
         values.get(DISK_RESERVE),
         ARCHIVE_AFTER,
         catalog(values),
-        values.get(OLD_SIGNATURE) ? OldSignature.ACCEPTED : OldSignature.REFUSED,
+        values.get(OLD_SIGNATURE) ? LegacySignaturePolicy.ACCEPTED : LegacySignaturePolicy.REFUSED,
         values.find(KMS_REGION),
         TLS.read(values),
         AuthoritySettings.of(values),

@@ -32,8 +32,8 @@ public record MetricsAddress(String bindHost, int port) {
   }
 
   /**
-   * Checks that two ports differ. Vert.x lets two servers share a port without an error, and then gives them the requests in
-   * turn.
+   * Checks that two ports differ. Vert.x lets two servers share a port without an error, and then
+   * gives them the requests in turn.
    */
   static ConfigCheck differ(ConfigKey<Integer> one, ConfigKey<Integer> other) {
     return values ->

@@ -8,7 +8,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -36,7 +36,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -107,7 +107,7 @@ class AdmissionDryRunTest {
   }
 
   private void agent(RegionId region, long freeBytes) {
-    agents.heard(
+    agents.recordRegistration(
         TestAgents.agent(
             region + "-1", region, 1, 1, new TestAgents.Store(freeBytes, 10 * STORED), NOW),
         NOW);
@@ -131,7 +131,8 @@ class AdmissionDryRunTest {
   }
 
   private List<PlannedTarget> check(Optional<Long> rate, CopyTargetRequest... targets) {
-    Optional<String> image = state.images().madeOf(SOURCE).stream().findFirst().map(ImageId::value);
+    Optional<String> image =
+        state.images().usingSnapshot(SOURCE).stream().findFirst().map(ImageId::value);
     return dryRun.check(
         state,
         ALICE,
@@ -228,7 +229,7 @@ class AdmissionDryRunTest {
             new CopyJobId("j-1"),
             Optional.empty(),
             NOW,
-            new NameId(ALICE, name).version(version));
+            new ImageNameId(ALICE, name).version(version));
     put(image);
     return image.imageId();
   }
@@ -252,7 +253,7 @@ class AdmissionDryRunTest {
             0,
             1,
             NOW.minusSeconds(10),
-            Transfer.AUTO,
+            TransferMode.AUTO,
             Optional.empty()));
     put(
         new CopyJob(
@@ -323,8 +324,10 @@ class AdmissionDryRunTest {
 
   @Test
   void onlyAProblemOfTheTargetIsSureToDelayACopy() {
-    agents.heard(TestAgents.withVault("east-1", EAST, Optional.of("east fails"), NOW), NOW);
-    agents.heard(TestAgents.withVault("west-1", WEST, Optional.of("west fails"), NOW), NOW);
+    agents.recordRegistration(
+        TestAgents.withVault("east-1", EAST, Optional.of("east fails"), NOW), NOW);
+    agents.recordRegistration(
+        TestAgents.withVault("west-1", WEST, Optional.of("west fails"), NOW), NOW);
 
     List<PlannedTarget> planned = check(to(WEST, Optional.empty()), to(SOUTH, Optional.empty()));
 

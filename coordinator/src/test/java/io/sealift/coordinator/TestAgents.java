@@ -9,10 +9,10 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -128,9 +128,9 @@ public final class TestAgents {
             StoreStatus.Kind.S3,
             "s3://images/east",
             Optional.empty(),
-            storeProblem.map(Quotation::new),
+            storeProblem.map(UntrustedText::new),
             Optional.empty()),
-        new KeyProtection(KeyProtection.Kind.VAULT, problem.map(Quotation::new)),
+        new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,
         Optional.empty(),
         Optional.empty());

@@ -3,10 +3,10 @@ package io.sealift.agent;
 import io.sealift.agent.kms.vault.VaultSettings;
 import io.sealift.agent.store.s3.BucketSettings;
 import io.sealift.net.dial.Proxies;
-import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
-import io.sealift.operations.doctor.Redaction;
+import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.runtime.file.Directories;
 import java.nio.file.Path;
@@ -19,7 +19,10 @@ import java.util.Optional;
 
 /** The checks that follow from an agent's settings. The doctor and the agent itself run them. */
 public record AgentChecks(RegionAgentSettings settings) {
-  /** Returns the file for the agent's diagnostic state. It is next to the audit log, because that directory belongs to this machine alone and survives the loss of the store. */
+  /**
+   * Returns the file for the agent's diagnostic state. It is next to the audit log, because that
+   * directory belongs to this machine alone and survives the loss of the store.
+   */
   public Optional<Path> notesFile() {
     return settings
         .audit()
@@ -37,7 +40,7 @@ public record AgentChecks(RegionAgentSettings settings) {
   }
 
   /** Starts the checks of disks and certificates, in the agent's own process. */
-  void startOnMachine(Checklist list) {
+  void startMachineChecks(CheckRunner list) {
     directories()
         .forEach(
             (directory, reserve) ->
@@ -52,7 +55,7 @@ public record AgentChecks(RegionAgentSettings settings) {
   }
 
   /** Starts the checks of Kafka, and then of the agents that the site fetches from. */
-  public void startOnNetwork(Checklist list, List<NetworkChecks.AgentAddress> sources) {
+  public void startNetworkChecks(CheckRunner list, List<NetworkChecks.AgentAddress> sources) {
     list.startAll(
         "port",
         "the network of " + settings.region(),
@@ -69,8 +72,10 @@ public record AgentChecks(RegionAgentSettings settings) {
         });
   }
 
-  /** Turns the agent's readiness into a check result, which fails if {@code whyNot} has a reason. */
-  public CheckResult ready(Optional<String> whyNot) {
+  /**
+   * Turns the agent's readiness into a check result, which fails if {@code whyNot} has a reason.
+   */
+  public CheckResult readiness(Optional<String> whyNot) {
     return whyNot
         .map(
             reason ->
@@ -86,8 +91,11 @@ public record AgentChecks(RegionAgentSettings settings) {
                         .formatted(settings.agentId())));
   }
 
-  /** Adds the agent's secrets to the redaction. Must be repeated before each use, because tokens and credentials change. */
-  public Redaction teach(Redaction redaction) {
+  /**
+   * Adds the agent's secrets to the redaction. Must be repeated before each use, because tokens and
+   * credentials change.
+   */
+  public SecretRedactor registerSecrets(SecretRedactor redaction) {
     redaction.learn(System.getenv());
     redaction.learn(settings.kafka().admin());
     redaction.learn(settings.keys().passwordFile());

@@ -3,10 +3,10 @@ package io.sealift.agent;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.Futures;
-import io.sealift.agent.server.OwnAddress;
+import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.net.dial.AgentPorts;
 import io.sealift.net.dial.MachineAddresses;
-import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
 import io.sealift.runtime.config.Loopback;
@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The addresses that this agent advertises. Unless the settings name a host, the first one is the local address of the machine's route to Kafka. The machine's other addresses follow. DHCP or a VPN may change
- * them at any time. Thread-safe.
+ * The addresses that this agent advertises. Unless the settings name a host, the first one is the
+ * local address of the machine's route to Kafka. The machine's other addresses follow. DHCP or a
+ * VPN may change them at any time. Thread-safe.
  */
 final class AgentEndpoints {
   /** The time between two calls of {@link #follow}. */
@@ -69,7 +70,7 @@ final class AgentEndpoints {
       return false;
     }
     try {
-      ownHost = KafkaRoute.ownAddress(settings.kafka().bootstrapServers());
+      ownHost = KafkaReachability.ownAddress(settings.kafka().bootstrapServers());
     } catch (IOException | IllegalArgumentException e) {
       // The agent's status shows that Kafka is unreachable.
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("own address not found");
@@ -81,7 +82,7 @@ final class AgentEndpoints {
 
   private boolean hasAddress() {
     try {
-      return !OwnAddress.of(ownHost).isAnyLocalAddress();
+      return !LocalAddressResolver.of(ownHost).isAnyLocalAddress();
     } catch (UnknownHostException e) {
       return false;
     }
@@ -99,7 +100,10 @@ final class AgentEndpoints {
     return Endpoint.of(host(), settings.ports().advertisedControl().orElse(controlPort));
   }
 
-  /** Returns the addresses to advertise. If the first one is a loopback address, the agent serves only this machine, so the others are omitted. */
+  /**
+   * Returns the addresses to advertise. If the first one is a loopback address, the agent serves
+   * only this machine, so the others are omitted.
+   */
   AgentPorts ports() {
     Endpoint first = control();
     String bound = Endpoint.inUrl(settings.bindHost());

@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.agent.envelope.SealSelfTest;
+import io.sealift.agent.envelope.CipherSelfTest;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -18,7 +18,7 @@ final class AgentGauges {
       MeterRegistry registry,
       Supplier<StoreSpace> space,
       TlsCertificate certificate,
-      SealSelfTest selfTest,
+      CipherSelfTest selfTest,
       Clock clock) {
     Gauge.builder(MetricNames.STORE_FREE, () -> space.get().freeBytes())
         .baseUnit("bytes")
@@ -27,7 +27,7 @@ final class AgentGauges {
         .baseUnit("bytes")
         .register(registry);
     CertificateGauges.register(registry, "agent-control", clock, certificate::expiresAt);
-    Gauge.builder(MetricNames.SEAL_SPEED, selfTest, SealSelfTest::bytesPerSecond)
+    Gauge.builder(MetricNames.SEAL_SPEED, selfTest, CipherSelfTest::bytesPerSecond)
         .baseUnit("bytes_per_second")
         .register(registry);
   }

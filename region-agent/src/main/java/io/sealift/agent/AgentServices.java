@@ -5,37 +5,37 @@ import io.sealift.agent.attempt.AttemptMetrics;
 import io.sealift.agent.attempt.Reporter;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.TargetDirectives;
-import io.sealift.agent.attempt.TransferMemory;
+import io.sealift.agent.attempt.TransferMemoryBudget;
 import io.sealift.agent.certificate.ClientCertificates;
-import io.sealift.agent.envelope.SealSelfTest;
+import io.sealift.agent.envelope.CipherSelfTest;
 import io.sealift.agent.grant.GrantKeyPair;
 import io.sealift.agent.grant.GrantedKeys;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.grant.SourceManifests;
 import io.sealift.agent.intake.AddressListener;
 import io.sealift.agent.intake.DirectiveListener;
-import io.sealift.agent.kms.CachedKeys;
+import io.sealift.agent.kms.CachingKeyWrapper;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyCache;
-import io.sealift.agent.kms.KeyWork;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.link.LinkProbes;
-import io.sealift.agent.patch.Patches;
-import io.sealift.agent.pull.Links;
-import io.sealift.agent.pull.Sources;
+import io.sealift.agent.patch.PatchService;
+import io.sealift.agent.pull.InboundLinks;
+import io.sealift.agent.pull.SourceRegionClients;
+import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.AnnouncementHandler;
 import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.Futures;
 import io.sealift.agent.server.HostHandler;
-import io.sealift.agent.server.HttpPort;
+import io.sealift.agent.server.LocalAddressResolver;
 import io.sealift.agent.server.ManagementPort;
 import io.sealift.agent.server.ManagementServer;
-import io.sealift.agent.server.OwnAddress;
 import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransfers;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAdmission;
@@ -44,13 +44,13 @@ import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.SweepRules;
 import io.sealift.agent.store.file.StoreLock;
 import io.sealift.agent.task.AttemptRunner;
-import io.sealift.agent.task.Tasks;
+import io.sealift.agent.task.TaskHandlerRegistry;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockClient;
 import io.sealift.agent.transfer.SourceAgents;
-import io.sealift.agent.transfer.TicketGate;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.agent.transfer.TicketAuthorizer;
+import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.model.AgentName;
 import io.sealift.model.IdSource;
 import io.sealift.model.RandomIdSource;
@@ -65,7 +65,7 @@ import io.sealift.protocol.message.ReportMessage.DamageSuspected;
 import io.sealift.protocol.message.ReportMessage.StoreInventory;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.tls.TlsCertificate;
@@ -82,17 +82,17 @@ import java.util.function.Supplier;
 /** Wires together all parts of an agent except Kafka: store, servers and attempts. */
 final class AgentServices implements AutoCloseable {
   private final RegionAgentSettings settings;
-  private final TransferMemory memory;
+  private final TransferMemoryBudget memory;
   private final Clock clock = Clock.systemUTC();
   private final IdSource ids = new RandomIdSource();
-  private final SteadyClock steady = new SteadyClock();
+  private final MonotonicClock steady = new MonotonicClock();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final StoreLock storeLock;
   private final SegmentStore store;
 
-  private final StoreWatch storeWatch;
+  private final StoreMonitor storeWatch;
   private final StoreAdmission admission;
-  private final Vertx vertx = HttpPort.newVertx();
+  private final Vertx vertx = AgentHttpServer.newVertx();
   private final AgentRegistry agents = new AgentRegistry();
   private final SourceAgents sources = new SourceAgents(agents, steady);
   private final TicketVerifier tickets = new TicketVerifier(steady);
@@ -100,17 +100,17 @@ final class AgentServices implements AutoCloseable {
   private final AgentSigner signer;
   private final GrantKeyPair grantKeys = GrantKeyPair.generate();
   private final TlsCertificate certificate;
-  private final SealSelfTest selfTest = SealSelfTest.run();
+  private final CipherSelfTest selfTest = CipherSelfTest.run();
   private final BlockClient blockClient;
-  private final Links links;
+  private final InboundLinks links;
   private final KeyCache<SourceSnapshot> grantedKeys = new KeyCache<>(steady);
-  private final CachedKeys keys;
+  private final CachingKeyWrapper keys;
 
   private final AttemptRunner runner;
 
-  private final CommittedSnapshots.Suspicions suspicions;
+  private final CommittedSnapshots.DamageSink suspicions;
   private final Runnable sweeper;
-  private final Patches patches;
+  private final PatchService patches;
   private final UserTransfers transfers;
   private final BlockServer blockServer;
   private final ControlServer controlServer;
@@ -119,27 +119,27 @@ final class AgentServices implements AutoCloseable {
   private final AgentEndpoints endpoints;
 
   /** The parts that an agent creates before its services. */
-  record Parts(Kms kms, Reporter reporter, HostHandler hosts) {}
+  record Dependencies(Kms kms, Reporter reporter, HostHandler hosts) {}
 
   /** Locks the store and opens the ports. */
   AgentServices(
       RegionAgentSettings settings,
       OpenedStore opened,
-      Parts parts,
+      Dependencies parts,
       Telemetry telemetry,
       Supplier<Optional<String>> whyNotReady)
       throws StoreException {
     Kms kms = parts.kms();
     Reporter reporter = parts.reporter();
     this.settings = settings;
-    this.memory = TransferMemory.ofProcess(settings.limits().slots());
+    this.memory = TransferMemoryBudget.ofProcess(settings.limits().slots());
     this.storeLock = StoreLock.acquire(settings.storeDirectory(), settings.agentId());
 
-    this.keys = new CachedKeys(kms, kms, steady);
-    this.links = new Links(memory);
+    this.keys = new CachingKeyWrapper(kms, kms, steady);
+    this.links = new InboundLinks(memory);
     this.admission = new StoreAdmission(settings.region(), opened.marker().identity());
     this.store = opened.store();
-    this.storeWatch = new StoreWatch(store);
+    this.storeWatch = new StoreMonitor(store);
     this.directives = new TargetDirectives(settings.region());
     this.signer = new AgentSigner(settings.agentId(), tickets);
     this.certificate = ClientCertificates.create(settings.agentId(), clock);
@@ -148,16 +148,18 @@ final class AgentServices implements AutoCloseable {
 
     this.suspicions =
         (id, segment) ->
-            reporter.hint(new DamageSuspected(settings.agentId(), settings.region(), id, segment));
+            reporter.sendBestEffort(
+                new DamageSuspected(settings.agentId(), settings.region(), id, segment));
     CommittedSnapshots snapshots =
         new CommittedSnapshots(settings.region(), store, keys, suspicions);
 
     AttemptMetrics metrics = new AttemptMetrics(telemetry.registry());
     UnfinishedSnapshots unfinished = new UnfinishedSnapshots(settings.region(), store, keys);
-    UnitPool pool = new UnitPool(memory.units());
+    PatchBufferPool pool = new PatchBufferPool(memory.units());
     this.patches =
-        new Patches(snapshots, store.spare(), pool, memory.pageIndexes(), telemetry.registry());
-    Tasks tasks =
+        new PatchService(
+            snapshots, store.cache(), pool, memory.pageIndexes(), telemetry.registry());
+    TaskHandlerRegistry tasks =
         new AgentTasks(unfinished, snapshots, otherRegions(), pool, metrics)
             .create(kms, memory, directives, ids);
     var dependencies =
@@ -167,13 +169,13 @@ final class AgentServices implements AutoCloseable {
         new AttemptRunner(
             tasks, ids, metrics, dependencies, new RunningAttempts(telemetry.registry()));
     this.sweeper = sweeper(snapshots, reporter);
-    TicketGate gate =
-        new TicketGate(
+    TicketAuthorizer gate =
+        new TicketAuthorizer(
             settings.region(), tickets, new AgentAuthenticator(agents, tickets, steady), signer);
     this.transfers =
         transfers(new AnnouncementHandler(gate, parts.hosts(), ids), unfinished, snapshots, pool);
     this.blockServer =
-        new BlockServer(vertx, gate, content(snapshots), transfers::carry, telemetry.registry());
+        new BlockServer(vertx, gate, content(snapshots), transfers::serve, telemetry.registry());
     AgentGauges.register(telemetry.registry(), storeWatch::space, certificate, selfTest, clock);
     this.endpoints = new AgentEndpoints(settings);
     this.controlServer =
@@ -187,18 +189,18 @@ final class AgentServices implements AutoCloseable {
     this.management = management(telemetry, whyNotReady);
   }
 
-  private Sources otherRegions() {
+  private SourceRegionClients otherRegions() {
     SourceClient client = new SourceClient(signer, grantKeys, certificate.keyManagers());
     GrantedKeys granted = new GrantedKeys(sources, client, grantedKeys);
-    return new Sources(
+    return new SourceRegionClients(
         sources, granted, new SourceManifests(sources, client), client, blockClient, links);
   }
 
   private BlockServer.Content content(CommittedSnapshots snapshots) {
-    BlockServer.Checks checks =
+    BlockServer.BlockChecker checks =
         (ticket, segment, block) ->
             snapshots
-                .on(KeyWork.of("check", Optional.of(ticket.jobId())))
+                .on(KeyAuditContext.of("check", Optional.of(ticket.jobId())))
                 .check(ticket.snapshotId(), segment, block);
     return new BlockServer.Content(snapshots::find, patches::get, checks, memory.relays());
   }
@@ -207,11 +209,11 @@ final class AgentServices implements AutoCloseable {
       AnnouncementHandler announcements,
       UnfinishedSnapshots unfinished,
       CommittedSnapshots snapshots,
-      UnitPool pool) {
+      PatchBufferPool pool) {
     return new UserTransfers(
         vertx,
         announcements,
-        new UploadHandler(unfinished, new OlderSnapshots(snapshots), pool, runner),
+        new UploadHandler(unfinished, new DeltaBases(snapshots), pool, runner),
         new DownloadHandler(snapshots, runner.metrics()),
         memory);
   }
@@ -227,9 +229,10 @@ final class AgentServices implements AutoCloseable {
   private Runnable sweeper(CommittedSnapshots snapshots, Reporter reporter) {
     return store.sweeper(
         new SweepRules(
-            snapshots.on(KeyWork.of("sweep", Optional.empty())),
+            snapshots.on(KeyAuditContext.of("sweep", Optional.empty())),
             found ->
-                reporter.hint(new StoreInventory(settings.agentId(), settings.region(), found)),
+                reporter.sendBestEffort(
+                    new StoreInventory(settings.agentId(), settings.region(), found)),
             settings.limits().strayAge(),
             clock));
   }
@@ -237,7 +240,7 @@ final class AgentServices implements AutoCloseable {
   private ManagementPort management(Telemetry telemetry, Supplier<Optional<String>> whyNotReady) {
     return new ManagementPort(
         certificate -> new ManagementServer(vertx, telemetry, whyNotReady, certificate),
-        () -> OwnAddress.of(settings.management().bindHost()),
+        () -> LocalAddressResolver.of(settings.management().bindHost()),
         settings.ports().management(),
         settings.management().certificate(),
         clock,
@@ -254,21 +257,21 @@ final class AgentServices implements AutoCloseable {
     housekeeping.repeat(
         "spare",
         settings.limits().sweepPeriod(),
-        () -> store.spare().sweep(store, clock.instant()));
-    housekeeping.repeat("store", StoreWatch.PERIOD, () -> storeWatch.check(admission, storeLost));
+        () -> store.cache().sweep(store, clock.instant()));
+    housekeeping.repeat("store", StoreMonitor.PERIOD, () -> storeWatch.check(admission, storeLost));
   }
 
   /** Starts the timers that an agent also needs without the cluster. */
   void startTimers(Consumer<StoreLock> checkWrites) {
-    housekeeping.repeat("writes", StoreWatch.PERIOD, () -> checkWrites.accept(storeLock));
+    housekeeping.repeat("writes", StoreMonitor.PERIOD, () -> checkWrites.accept(storeLock));
     housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
-    housekeeping.repeat("store-space", StoreWatch.PERIOD, storeWatch::ask);
+    housekeeping.repeat("store-space", StoreMonitor.PERIOD, storeWatch::ask);
     housekeeping.repeat(
         "stalls", RunningAttempts.WATCH_INTERVAL, () -> watch(settings.limits().stallTimeout()));
   }
 
   private void expire() {
-    management.follow();
+    management.rebindIfMoved();
     grantedKeys.dropExpired();
     keys.cache().dropExpired();
   }
@@ -277,7 +280,7 @@ final class AgentServices implements AutoCloseable {
     // All agents of a region share its store, so only one of them sweeps. The store of a removed
     // region stays as it is.
     if (!agents.isRemoved(settings.region())
-        && sources.isFirst(new AgentName(settings.region(), settings.agentId()))) {
+        && sources.hasLowestId(new AgentName(settings.region(), settings.agentId()))) {
       sweeper.run();
     }
   }
@@ -291,7 +294,7 @@ final class AgentServices implements AutoCloseable {
     return runner;
   }
 
-  Links links() {
+  InboundLinks links() {
     return links;
   }
 
@@ -305,7 +308,7 @@ final class AgentServices implements AutoCloseable {
 
   AddressListener addressListener(DirectiveListener next) {
     AddressListener addresses = new AddressListener(agents, steady, new RecordAge(clock), next);
-    next.observedBy(addresses::heard);
+    next.observedBy(addresses::onDirective);
     return addresses;
   }
 

@@ -19,7 +19,10 @@ final class AgentStatus {
   private volatile boolean isServing;
   private volatile String waitsFor = "starting";
 
-  /** Status lines go to {@code waits} until the agent serves hosts, and to {@code serves} afterwards. */
+  /**
+   * Status lines go to {@code waits} until the agent serves hosts, and to {@code serves}
+   * afterwards.
+   */
   AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
     this.health = health;
     this.waits = waits;
@@ -30,7 +33,10 @@ final class AgentStatus {
     return health;
   }
 
-  /** Records that the agent has loaded its saved view. {@code serving} is false if {@code --max-offline} forbids serving that view yet. */
+  /**
+   * Records that the agent has loaded its saved view. {@code serving} is false if {@code
+   * --max-offline} forbids serving that view yet.
+   */
   void resumed(boolean serving) {
     hasView = true;
     isServing = serving;
@@ -62,7 +68,10 @@ final class AgentStatus {
     joined.complete(null);
   }
 
-  /** Records that the agent no longer takes tasks. Returns true only to the first caller after the agent has joined. */
+  /**
+   * Records that the agent no longer takes tasks. Returns true only to the first caller after the
+   * agent has joined.
+   */
   boolean stopTasks() {
     return takesTasks.getAndSet(false);
   }

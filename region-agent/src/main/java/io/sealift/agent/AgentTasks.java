@@ -1,14 +1,14 @@
 package io.sealift.agent;
 
 import io.sealift.agent.attempt.AttemptMetrics;
-import io.sealift.agent.attempt.BlockBuffers;
+import io.sealift.agent.attempt.BlockBufferPool;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.TargetDirectives;
-import io.sealift.agent.attempt.TransferMemory;
+import io.sealift.agent.attempt.TransferMemoryBudget;
 import io.sealift.agent.kms.KeyCatalog;
-import io.sealift.agent.pull.Sources;
+import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.snapshot.CommittedSnapshots;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.task.ChangeKey;
@@ -17,9 +17,9 @@ import io.sealift.agent.task.CopySegment;
 import io.sealift.agent.task.DeleteSnapshots;
 import io.sealift.agent.task.PrepareTarget;
 import io.sealift.agent.task.ReadManifests;
-import io.sealift.agent.task.Tasks;
+import io.sealift.agent.task.TaskHandlerRegistry;
 import io.sealift.agent.task.VerifySnapshots;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.message.TaskMessage;
 
@@ -27,16 +27,16 @@ import io.sealift.protocol.message.TaskMessage;
 record AgentTasks(
     UnfinishedSnapshots unfinished,
     CommittedSnapshots committed,
-    Sources sources,
-    UnitPool pool,
+    SourceRegionClients sources,
+    PatchBufferPool pool,
     AttemptMetrics metrics) {
-  Tasks create(
-      KeyCatalog catalog, TransferMemory memory, TargetDirectives directives, IdSource ids) {
+  TaskHandlerRegistry create(
+      KeyCatalog catalog, TransferMemoryBudget memory, TargetDirectives directives, IdSource ids) {
     SegmentStore store = unfinished.store();
-    OlderSnapshots bases = new OlderSnapshots(committed);
+    DeltaBases bases = new DeltaBases(committed);
     CopySlots slots = new CopySlots(memory.slots(), memory.attempts(), directives::isLimited);
-    BlockBuffers buffers = new BlockBuffers(memory.attempts());
-    return new Tasks()
+    BlockBufferPool buffers = new BlockBufferPool(memory.attempts());
+    return new TaskHandlerRegistry()
         .with(
             TaskMessage.PrepareTarget.class,
             work ->

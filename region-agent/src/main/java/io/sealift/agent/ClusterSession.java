@@ -10,7 +10,7 @@ import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.intake.ShareGroup;
 import io.sealift.agent.intake.TaskConsumer;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.link.LinkProbes;
 import io.sealift.agent.site.HostService;
@@ -20,7 +20,7 @@ import io.sealift.agent.store.file.StoreLock;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaHealth;
-import io.sealift.net.kafka.KafkaPath;
+import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.RecordHandler;
@@ -32,11 +32,11 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.ticket.CoordinatorTime;
-import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.ReloadingCertificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +60,7 @@ final class ClusterSession {
   private static final Duration CHECK = Duration.ofSeconds(1);
 
   private final RegionAgentSettings settings;
-  private final Site site;
+  private final LocalServices site;
   private final AgentServices services;
   private final KafkaReporter reporter;
   private final AgentStatus status;
@@ -69,35 +69,35 @@ final class ClusterSession {
   private final List<TopicReader> readers = new CopyOnWriteArrayList<>();
   private final TaskConsumer tasks;
   private final Heartbeat heartbeat;
-  private final Membership membership;
+  private final RegionMembership membership;
   private final LinkProbes probes;
   private final SiteBackups backups;
   private final Optional<CertificateRenewal> renewal;
-  private final Schedule joining = new Schedule("join");
-  private final Schedule checks = new Schedule("membership");
-  private final Schedule address = new Schedule("own-address");
-  private final Schedule damage = new Schedule("damage-reports");
+  private final BackgroundScheduler joining = new BackgroundScheduler("join");
+  private final BackgroundScheduler checks = new BackgroundScheduler("membership");
+  private final BackgroundScheduler address = new BackgroundScheduler("own-address");
+  private final BackgroundScheduler damage = new BackgroundScheduler("damage-reports");
   private @Nullable TopicMonitor watch;
   private boolean hasLeft;
   private volatile boolean hasReachedKafka;
   volatile Consumer<ViewMessage> observer = message -> {};
 
   /** The parts that work without Kafka. The agent closes them. */
-  record Site(
+  record LocalServices(
       AgentServices services,
-      StoreEntry entry,
+      StoreRegistration entry,
       RegionKeyRing keyRing,
-      KeyRingWatch keyRingWatch,
-      KnownKeys knownKeys,
+      KeyRingMonitor keyRingWatch,
+      KeyDirectiveTracker knownKeys,
       CoordinatorTime time,
       HostService hosts) {}
 
   /** Creates the session. It uses the network only after {@link #start}. */
   ClusterSession(
       RegionAgentSettings settings,
-      Site site,
+      LocalServices site,
       KafkaReporter reporter,
-      Optional<OwnCertificate> certificate,
+      Optional<ReloadingCertificate> certificate,
       AgentStatus status,
       MeterRegistry meters) {
     this.settings = settings;
@@ -116,10 +116,10 @@ final class ClusterSession {
                 services.slots(),
                 job -> job.equals(SnapshotCheck.SCRUB) || services.directives().isLimited(job),
                 services.runner().running()::hangsAt,
-                reporter.pace()),
+                reporter.idleState()),
             health,
             meters);
-    services.tickets().onUse(reporter.pace()::wake);
+    services.tickets().onUse(reporter.idleState()::wake);
     AgentName name = new AgentName(settings.region(), settings.agentId());
     this.probes = services.linkProbes(name);
     this.backups =
@@ -129,7 +129,7 @@ final class ClusterSession {
             PinnedRecoveryKey.besideRing(settings.keys().directory()),
             reporter::reportBackups,
             Clock.systemUTC(),
-            site.time()::certain);
+            site.time()::lowerBound);
     this.renewal =
         certificate.map(own -> new CertificateRenewal(name, own, reporter, Clock.systemUTC()));
     this.heartbeat =
@@ -137,10 +137,10 @@ final class ClusterSession {
             name,
             reporter,
             services.runner().running(),
-            () -> registration().withSeen(site.hosts().seen()));
+            () -> registration().withSeen(site.hosts().servedPosition()));
     String machine = StoreLock.machine(settings.storeDirectory(), settings.agentId());
     this.membership =
-        new Membership(name, services.sources(), registration().storeStatus(), machine);
+        new RegionMembership(name, services.sources(), registration().storeStatus(), machine);
   }
 
   private AgentRegistered registration() {
@@ -187,10 +187,10 @@ final class ClusterSession {
             () -> Set.of(region),
             topic -> {
               readers.forEach(reader -> reader.recreated(topic));
-              tasks.recreated(topic);
-              reporter.pace().wake();
+              tasks.onTopicRecreated(topic);
+              reporter.idleState().wake();
             });
-    watch.restWhen(reporter.pace()::isResting);
+    watch.restWhen(reporter.idleState()::isResting);
     // Start renewing now: the waits below can last for months if one side needs an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
@@ -206,13 +206,13 @@ final class ClusterSession {
     site.hosts().joined();
     backups.start();
     heartbeat.start();
-    probes.start(reporter::report, reporter.pace()::isResting);
-    renewal.ifPresent(CertificateRenewal::showSoon);
+    probes.start(reporter::report, reporter.idleState()::isResting);
+    renewal.ifPresent(CertificateRenewal::resendSoon);
     damage.repeat(Duration.ZERO, Duration.ofMillis(1), reporter::sendDamage);
     checks.repeat(CHECK, CHECK, this::checkMembership);
     tasks.start();
     services.startHousekeeping(this::storeLost);
-    for (Retries retries = new Retries(Backoff.NEARBY); site.hosts().awaitsCoordinator(); ) {
+    for (RetryLoop retries = new RetryLoop(Backoff.NEARBY); site.hosts().awaitsCoordinator(); ) {
       retries.pause();
     }
     LOGGER
@@ -234,12 +234,12 @@ final class ClusterSession {
   }
 
   private void heard(ViewMessage message) {
-    backups.heard(message);
+    backups.onMessage(message);
     observer.accept(message);
     if (message instanceof ViewMessage.ClaimAnswered answer) {
       membership.heard(answer);
     } else if (message instanceof ViewMessage.RollCall) {
-      reporter.pace().wake();
+      reporter.idleState().wake();
     }
   }
 
@@ -252,7 +252,7 @@ final class ClusterSession {
                 site.knownKeys(),
                 site.time(),
                 Clock.systemUTC())
-            .observedBy(message -> renewal.ifPresent(own -> own.heard(message)));
+            .observedBy(message -> renewal.ifPresent(own -> own.onDirective(message)));
     AddressListener addresses = services.addressListener(directives);
     checks.repeat(AddressListener.REFRESH, AddressListener.REFRESH, addresses::refresh);
     read(Topics.DIRECTIVES, addresses);
@@ -275,7 +275,7 @@ final class ClusterSession {
         return;
       } catch (TimeoutException e) {
         status.waiting(
-            KafkaPath.hidden(kafka)
+            KafkaPathProbe.hiddenFault(kafka)
                 .or(health::problem)
                 .orElse("Kafka does not deliver its topics"));
       }
@@ -287,16 +287,20 @@ final class ClusterSession {
     if (membership.isRemoved()) {
       reportRemoval();
     }
-    for (Retries retries = new Retries(Backoff.REQUEST); membership.isRemoved(); ) {
+    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST); membership.isRemoved(); ) {
       retries.pause();
     }
   }
 
-  /** Waits while the key ring's directive needs a newer release. Otherwise the agent would conclude that its region has no key ring, and might create one. */
+  /**
+   * Waits while the key ring's directive needs a newer release. Otherwise the agent would conclude
+   * that its region has no key ring, and might create one.
+   */
   private void awaitRingDirective() throws InterruptedException {
-    KnownKeys keys = site.knownKeys();
+    KeyDirectiveTracker keys = site.knownKeys();
     keys.ringNeedsUpgrade().ifPresent(status::waiting);
-    for (Retries retries = new Retries(Backoff.REQUEST); keys.ringNeedsUpgrade().isPresent(); ) {
+    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST);
+        keys.ringNeedsUpgrade().isPresent(); ) {
       retries.pause();
     }
   }
@@ -311,17 +315,17 @@ final class ClusterSession {
 
   private void checkMembership() {
     if (health.problem().isPresent()) {
-reporter.pace().wake();
-}
+      reporter.idleState().wake();
+    }
     if (!membership.isRemoved()) {
       if (!membership.hasId()) {
         // Send nothing more, and do not unregister: another machine owns the registration now.
         reporter.abort();
       }
       Optional<String> reason = membership.reasonToStop();
-if (reason.isPresent() && stopTasks()) {
-status.failure().complete(reason.get());
-}
+      if (reason.isPresent() && stopTasks()) {
+        status.failure().complete(reason.get());
+      }
     } else if (stopTasks()) {
       reportRemoval();
       // Kafka refuses this region from now on, so every client would only retry.

@@ -1,6 +1,6 @@
 package io.sealift.agent;
 
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,13 +9,13 @@ import java.util.List;
  * The periodic work of an agent. Each kind has a thread, because the store can hang. Thread-safe.
  */
 final class Housekeeping implements AutoCloseable {
-  private final List<Schedule> schedules = new ArrayList<>();
+  private final List<BackgroundScheduler> schedules = new ArrayList<>();
   private boolean closed;
 
   /** Repeats the work on a new thread with this name. Does nothing after {@link #close}. */
-  synchronized void repeat(String name, Duration period, Schedule.Work work) {
+  synchronized void repeat(String name, Duration period, BackgroundScheduler.Work work) {
     if (!closed) {
-      Schedule schedule = new Schedule(name);
+      BackgroundScheduler schedule = new BackgroundScheduler(name);
       schedules.add(schedule);
       schedule.repeat(period, period, work);
     }
@@ -24,6 +24,6 @@ final class Housekeeping implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    schedules.forEach(Schedule::close);
+    schedules.forEach(BackgroundScheduler::close);
   }
 }

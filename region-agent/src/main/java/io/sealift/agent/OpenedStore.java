@@ -27,7 +27,7 @@ record OpenedStore(
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
         // Unchecked and without Vault: assume conditional writes, so that the status names the
-// missing Vault, not the server, as the reason for the limit of one agent.
+        // missing Vault, not the server, as the reason for the limit of one agent.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

@@ -5,8 +5,8 @@ import io.sealift.agent.intake.KafkaReporter;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.MonitoredKms;
-import io.sealift.agent.kms.local.KeyRingPlace;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.site.HostAccess;
@@ -14,19 +14,19 @@ import io.sealift.agent.site.HostService;
 import io.sealift.agent.site.ViewProofReporter;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.StoreLock;
-import io.sealift.blocks.transfer.NativeCode;
+import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.model.AgentName;
 import io.sealift.model.RandomIdSource;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.Quotation;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.ticket.CoordinatorTime;
 import io.sealift.security.tls.CertificateFiles;
-import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -51,19 +51,19 @@ public final class RegionAgent implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RegionAgent.class);
   private static final Duration OFFLINE_STOP = Duration.ofSeconds(3);
 
-  private final CoordinatorTime time = new CoordinatorTime(Clock.systemUTC(), new SteadyClock());
+  private final CoordinatorTime time = new CoordinatorTime(Clock.systemUTC(), new MonotonicClock());
   private final Duration stopGrace;
   private final AgentStatus status;
   private final AuditTrail audit;
   private final AgentServices services;
-  private final StoreEntry entry;
-  private final KnownKeys knownKeys;
+  private final StoreRegistration entry;
+  private final KeyDirectiveTracker knownKeys;
   private final RegionKeyRing keyRing;
-  private final KeyRingWatch keyRingWatch;
+  private final KeyRingMonitor keyRingWatch;
   private final KafkaReporter reporter;
   private final HostService hosts;
   private final ClusterSession session;
-  private final AgentDoctor doctor;
+  private final AgentDiagnostics doctor;
 
   private RegionAgent(
       RegionAgentSettings settings,
@@ -71,11 +71,12 @@ public final class RegionAgent implements AutoCloseable {
       AuditTrail audit,
       UnaryOperator<Reporter> reports,
       AgentStatus status,
-      AgentDoctor doctor)
+      AgentDiagnostics doctor)
       throws StoreException, IOException {
     Clock clock = Clock.systemUTC();
-    Optional<OwnCertificate> certificate =
-        OwnCertificate.open(settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
+    Optional<ReloadingCertificate> certificate =
+        ReloadingCertificate.open(
+            settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
     certificate.ifPresent(
         own ->
             CertificateGauges.register(
@@ -87,27 +88,27 @@ public final class RegionAgent implements AutoCloseable {
     this.reporter =
         new KafkaReporter(settings.kafka(), settings.region(), settings.limits().restAfter());
     try {
-      this.entry = new StoreEntry(settings, reporter, telemetry.registry());
+      this.entry = new StoreRegistration(settings, reporter, telemetry.registry());
     } catch (StoreException e) {
       reporter.close();
       throw e;
     }
-    this.knownKeys = new KnownKeys(settings.region());
+    this.knownKeys = new KeyDirectiveTracker(settings.region());
     this.keyRing =
         new RegionKeyRing(
-            new KeyRingPlace(
+            new KeyRingLocation(
                 settings.keys(),
                 entry.location()::sharedFiles,
                 telemetry.registry(),
-                new SteadyClock()),
+                new MonotonicClock()),
             knownKeys,
             time::latest,
-            time::certain,
+            time::lowerBound,
             new SecureRandom());
     this.keyRingWatch =
-        new KeyRingWatch(settings, keyRing, knownKeys, reporter::hint, entry::isEmpty);
+        new KeyRingMonitor(settings, keyRing, knownKeys, reporter::sendBestEffort, entry::isEmpty);
 
-    HostAccess access = new HostAccess(settings.region(), time, new SteadyClock());
+    HostAccess access = new HostAccess(settings.region(), time, new MonotonicClock());
     access.cutOffWhen(status.health()::isUnreachable);
     Reporter ofWork = reports.apply(new ViewProofReporter(reporter, access));
     this.services = servicesOrClose(settings, telemetry, ofWork, access);
@@ -121,12 +122,13 @@ public final class RegionAgent implements AutoCloseable {
           .log("the heap is too small for agent.slots, using fewer");
     }
     var site =
-        new ClusterSession.Site(services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
+        new ClusterSession.LocalServices(
+            services, entry, keyRing, keyRingWatch, knownKeys, time, hosts);
     this.session =
         new ClusterSession(settings, site, reporter, certificate, status, telemetry.registry());
     this.doctor = doctor;
     doctor.opened(
-        new AgentDoctor.Opened(reporter, session, services, time, this::whyNotReady),
+        new AgentDiagnostics.AgentComponents(reporter, session, services, time, this::whyNotReady),
         telemetry.registry());
   }
 
@@ -138,7 +140,7 @@ public final class RegionAgent implements AutoCloseable {
 
       Kms kms = keyService(settings, telemetry);
       var parts =
-          new AgentServices.Parts(
+          new AgentServices.Dependencies(
               kms, reports, new HostHandler(access, kms, audit, telemetry.registry()));
       AgentServices wired =
           new AgentServices(settings, entry.opened(), parts, telemetry, this::whyNotReady);
@@ -184,17 +186,23 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start(RegionAgentSettings, Telemetry)}, but wraps the reporter of the agent's tasks. Tests use this to simulate a hostile agent.
- * @throws StoreException if the store is not the region's, or this agent is running already
- * @throws KmsException if the key ring is not the region's, or no password opens it
-
+   * Like {@link #start(RegionAgentSettings, Telemetry)}, but wraps the reporter of the agent's
+   * tasks. Tests use this to simulate a hostile agent.
+   *
+   * @throws StoreException if the store is not the region's, or this agent is running already
+   * @throws KmsException if the key ring is not the region's, or no password opens it
    */
   public static RegionAgent start(
       RegionAgentSettings settings, Telemetry telemetry, UnaryOperator<Reporter> reports)
       throws StoreException, KmsException, IOException {
     var status = new AgentStatus(new KafkaHealth(telemetry.registry()), line -> {}, line -> {});
     return start(
-        settings, telemetry, reports, status, status.joined(), new AgentDoctor(settings, status));
+        settings,
+        telemetry,
+        reports,
+        status,
+        status.joined(),
+        new AgentDiagnostics(settings, status));
   }
 
   private static RegionAgent start(
@@ -203,9 +211,9 @@ public final class RegionAgent implements AutoCloseable {
       UnaryOperator<Reporter> reports,
       AgentStatus status,
       CompletableFuture<?> started,
-      AgentDoctor doctor)
+      AgentDiagnostics doctor)
       throws StoreException, KmsException, IOException {
-    NativeCode.load();
+    NativeLibraries.load();
     telemetry.tagAll("region", settings.region().value());
     AuditTrail audit =
         AuditTrail.open(
@@ -236,12 +244,13 @@ public final class RegionAgent implements AutoCloseable {
    * join now. It then joins in the background, and {@link #failure} reports a refusal.
    *
    * @param waits receives the agent's state in one line, until it serves hosts
-   * @param serves receives the state from then on 
- * @throws StoreException if the store is not the region's, or another agent with this id is running
- * @throws KmsException if the key ring is not the region's, or no password opens it
- * @throws IOException if the audit log cannot be written
- */
-  public static RegionAgent startAlone(
+   * @param serves receives the state from then on
+   * @throws StoreException if the store is not the region's, or another agent with this id is
+   *     running
+   * @throws KmsException if the key ring is not the region's, or no password opens it
+   * @throws IOException if the audit log cannot be written
+   */
+  public static RegionAgent startAllowingOffline(
       RegionAgentSettings settings,
       Telemetry telemetry,
       Consumer<String> waits,
@@ -250,7 +259,7 @@ public final class RegionAgent implements AutoCloseable {
     var status = new AgentStatus(new KafkaHealth(telemetry.registry()), waits, serves);
     status.waiting("opening the store and the key ring");
     var started = CompletableFuture.anyOf(status.joined(), status.servesAlone());
-    var doctor = new AgentDoctor(settings, status);
+    var doctor = new AgentDiagnostics(settings, status);
     try {
       return start(settings, telemetry, UnaryOperator.identity(), status, started, doctor);
     } catch (StoreException | KmsException | IOException | IllegalStateException e) {
@@ -283,7 +292,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private void checkWrites(StoreLock lock) {
-    if (!lock.keep()) {
+    if (!lock.upgradeToExclusive()) {
       status
           .failure()
           .complete("another agent with this id has started while the store was read-only");
@@ -315,7 +324,7 @@ public final class RegionAgent implements AutoCloseable {
             () ->
                 services
                     .storeProblem()
-                    .or(() -> keyRingWatch.protection().problem().map(Quotation::text)));
+                    .or(() -> keyRingWatch.protection().problem().map(UntrustedText::text)));
   }
 
   /**
@@ -341,7 +350,10 @@ public final class RegionAgent implements AutoCloseable {
     LOGGER.atInfo().log("region agent stopped");
   }
 
-  /** Leaves the cluster while Kafka is unreachable. Tasks get no grace time, because they cannot report. Closing has a timeout, because Kafka's clients may hang in a DNS lookup. */
+  /**
+   * Leaves the cluster while Kafka is unreachable. Tasks get no grace time, because they cannot
+   * report. Closing has a timeout, because Kafka's clients may hang in a DNS lookup.
+   */
   private void leaveOffline() {
     CompletableFuture.runAsync(
             () -> {

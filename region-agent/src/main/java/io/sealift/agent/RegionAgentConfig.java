@@ -14,7 +14,7 @@ import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigReader;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.config.ExposedPort;
+import io.sealift.runtime.config.ExposedPortCheck;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateSettings;
 import java.nio.file.Path;
@@ -163,7 +163,7 @@ public final class RegionAgentConfig {
   private static final List<ConfigCheck> CHECKS =
       List.of(
           MANAGEMENT_TLS,
-          new ExposedPort(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
+          new ExposedPortCheck(MANAGEMENT_BIND, MANAGEMENT_CERTIFICATE, MANAGEMENT_CLEAR_TEXT),
           BucketConfig.notIn(STORE),
           BucketConfig::problems,
           KeyConfig::problems,
@@ -181,8 +181,12 @@ public final class RegionAgentConfig {
     return ConfigReader.read(KEYS, KafkaSettings.CLIENT_KEYS, CHECKS, file, environment);
   }
 
-  /** Like {@link #read}, but does not check the management certificate, because a backup or a restore must work without it.
- * @throws ConfigException with every problem that was found */
+  /**
+   * Like {@link #read}, but does not check the management certificate, because a backup or a
+   * restore must work without it.
+   *
+   * @throws ConfigException with every problem that was found
+   */
   public static ConfigValues readWithAnyCertificate(
       Optional<Path> file, Map<String, String> environment) throws ConfigException {
     List<ConfigCheck> checks = CHECKS.stream().filter(not(MANAGEMENT_TLS::equals)).toList();
@@ -195,7 +199,7 @@ public final class RegionAgentConfig {
     return new RegionAgentSettings(
         values.get(ID),
         values.get(REGION),
-        new KafkaSettings(values.get(BOOTSTRAP), values.open()),
+        new KafkaSettings(values.get(BOOTSTRAP), values.passThrough()),
         values.get(STORE),
         BucketConfig.of(values),
         KeyConfig.of(values.get(KEY_RING), values),

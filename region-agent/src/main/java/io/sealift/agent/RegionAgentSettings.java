@@ -2,7 +2,7 @@ package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.intake.Pace;
+import io.sealift.agent.intake.IdleState;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLocation;
@@ -51,16 +51,20 @@ public record RegionAgentSettings(
     return withLimits(limits.withStopGrace(Duration.ZERO));
   }
 
-  /** Returns the place of the region's store, and counts its requests. The caller must close it. 
- * @throws StoreException if no S3 client can be created from the settings of the bucket
- */
+  /**
+   * Returns the place of the region's store, and counts its requests. The caller must close it.
+   *
+   * @throws StoreException if no S3 client can be created from the settings of the bucket
+   */
   public StoreLocation storeLocation(MeterRegistry meters) throws StoreException {
     return storeLocation(storeDirectory, bucket, meters);
   }
 
-  /** Returns the store's location, for a command that has no complete agent settings and no metrics.
- * @throws StoreException if no S3 client can be created from the settings of the bucket
- */
+  /**
+   * Returns the store's location, for a command that has no complete agent settings and no metrics.
+   *
+   * @throws StoreException if no S3 client can be created from the settings of the bucket
+   */
   public static StoreLocation storeLocation(Path storeDirectory, Optional<BucketSettings> bucket)
       throws StoreException {
     return storeLocation(storeDirectory, bucket, new SimpleMeterRegistry());
@@ -137,7 +141,7 @@ public record RegionAgentSettings(
             Duration.ofSeconds(20),
             DEFAULT_STORE_RESERVE,
             Duration.ofMinutes(2),
-            Pace.REST_AFTER);
+            IdleState.REST_AFTER);
 
     public Limits {
       if (slots < 1 || slots > MAX_SLOTS) {

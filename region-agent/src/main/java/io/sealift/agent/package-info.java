@@ -1,8 +1,10 @@
 /**
- * A region agent is a worker that the coordinator controls through Kafka, much as a control plane controls a kubelet. It runs tasks, owns its region's store and keys, and exchanges blocks directly with other agents and hosts. Hosts can still read when Kafka is unreachable.
+ * A region agent is a worker that the coordinator controls through Kafka, much as a control plane
+ * controls a kubelet. It runs tasks, owns its region's store and keys, and exchanges blocks
+ * directly with other agents and hosts. Hosts can still read when Kafka is unreachable.
  *
- * <p>This package assembles the agent: its settings and its composition root. Everything that can be tested
- * alone belongs in another package.
+ * <p>This package assembles the agent: its settings and its composition root. Everything that can
+ * be tested alone belongs in another package.
  */
 @NullMarked
 package io.sealift.agent;

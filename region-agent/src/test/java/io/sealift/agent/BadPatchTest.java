@@ -9,13 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.patch.PatchWriter;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
-import io.sealift.agent.store.SpareFiles;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.SnapshotGeometry;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -59,28 +59,29 @@ class BadPatchTest extends WithTwoVersions {
    * blocks.
    */
   private void forge(PatchKind kind, byte[] claimed, byte[]... units) throws Exception {
-    SpareFiles spare = cluster.north.services.store().spare();
+    TransferCache spare = cluster.north.services.store().cache();
     Path path =
         kind == PatchKind.SHARED
             ? versions.sharedPatch(0)
             : spare.patch(NEW, 0, "pages_south_" + OLD);
-    byte[] secret = new OlderSnapshots(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
+    byte[] secret = new DeltaBases(TwoVersions.snapshots(cluster.north)).secret(KEPT, kind);
     BlockHashes hashes = new TestDisk(ONE, claimed).hashes(0);
-    List<PatchHead.Place> places = new ArrayList<>();
+    List<PatchHead.WindowLocation> places = new ArrayList<>();
     try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(NEW);
         PatchWriter file =
             new PatchWriter(
                 spare,
                 path,
-                new PatchKey.Source(opened.dataKey(), opened.manifest().context(), secret),
+                new PatchKey.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret),
                 0,
                 0)) {
       for (byte[] unit : units) {
-        Blocks block = hashes.blocks().and(BitSet.valueOf(new long[] {1L << places.size()}));
-        PatchHead.Place place =
-            PatchHead.Place.at(new PatchHead(hashes, places).fileLength(), block, unit.length);
+        BlockSet block = hashes.blocks().and(BitSet.valueOf(new long[] {1L << places.size()}));
+        PatchHead.WindowLocation place =
+            PatchHead.WindowLocation.at(
+                new PatchHead(hashes, places).fileLength(), block, unit.length);
         places.add(place);
-        file.write(place, new Unit(block, unit));
+        file.write(place, new PatchWindow(block, unit));
       }
       file.complete(new PatchHead(hashes, places));
     }
@@ -135,7 +136,7 @@ class BadPatchTest extends WithTwoVersions {
             request -> {
               if (request.contains("bytes=" + PatchHead.length(ONE, 0))
                   && !isReplaced.getAndSet(true)) {
-                SpareFiles.delete(versions.sharedPatch(0));
+                TransferCache.delete(versions.sharedPatch(0));
               }
             });
 

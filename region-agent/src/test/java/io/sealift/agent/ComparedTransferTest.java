@@ -10,7 +10,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,7 +73,7 @@ class ComparedTransferTest {
     messages.addAll(List.of(blocks));
     String ticket = cluster.uploadTicket(cluster.north, GEOMETRY, prepared);
     return UserCalls.run(
-        new UserCalls(cluster.north).announce(UPLOAD, ticket, KEY, Transfer.PLAIN),
+        new UserCalls(cluster.north).announce(UPLOAD, ticket, KEY, TransferMode.PLAIN),
         UPLOAD,
         KEY,
         UserCalls.seal(KEY, messages));
@@ -146,7 +146,7 @@ class ComparedTransferTest {
 
     Answer answer =
         UserCalls.run(
-            new UserCalls(cluster.north).announce(path, ticket, KEY, Transfer.COMPACT),
+            new UserCalls(cluster.north).announce(path, ticket, KEY, TransferMode.COMPACT),
             path,
             KEY,
             UserCalls.seal(KEY, messages));

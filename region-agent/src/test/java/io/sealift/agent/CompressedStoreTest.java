@@ -11,7 +11,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ class CompressedStoreTest {
 
   @Test
   void blocksFromPagesAreCompressedAgain() throws Exception {
-    cluster.transfer = Transfer.COMPACT;
+    cluster.transfer = TransferMode.COMPACT;
 
     copy(cluster.copyPlan(COPY, imported()));
 
@@ -100,7 +100,7 @@ class CompressedStoreTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PLAIN", "COMPACT"})
-  void anUncompressedImportStaysSoAlsoOverACompressedOlderVersion(Transfer transfer)
+  void anUncompressedImportStaysSoAlsoOverACompressedOlderVersion(TransferMode transfer)
       throws Exception {
     byte[] older = disk.clone();
     older[0] ^= 1;

@@ -129,7 +129,7 @@ class CopyCountsTest {
     byte[] salt = new byte[32];
     int blocks = GEOMETRY.blocksIn(0);
     BlockHashes hashes = new TestDisk(GEOMETRY, TestDisk.words(blocks * BLOCK, 1)).hashes(0);
-    try (DataKey key = DataKey.draw(new SecureRandom());
+    try (DataKey key = DataKey.generate(new SecureRandom());
         SegmentSealer sealer = new SegmentSealer(key, content, hashes, salt)) {
       sealer.seal(0, plain, BLOCK, sealed);
       long before = threads.getCurrentThreadAllocatedBytes();

@@ -68,8 +68,8 @@ class DigestScriptTest {
   private static DiskDigest digest(Path path) throws Exception {
     try (FileChannel file = FileChannel.open(path)) {
       ByteBuffer all = file.map(FileChannel.MapMode.READ_ONLY, 0, file.size());
-      FileDisk.Bytes bytes =
-          new FileDisk.Bytes() {
+      FileDisk.SparseFile bytes =
+          new FileDisk.SparseFile() {
             @Override
             public long sizeBytes() {
               return all.capacity();

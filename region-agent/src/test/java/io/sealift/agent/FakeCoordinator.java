@@ -6,14 +6,14 @@ import io.sealift.agent.pull.PretendedLinks;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
@@ -33,9 +33,9 @@ import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TransferTicket;
@@ -66,7 +66,7 @@ final class FakeCoordinator implements AutoCloseable {
   private final Map<RegionId, TestRegion> regions = new HashMap<>();
 
   /** What the tickets of users rest on. */
-  static final Set<Right> RIGHTS = Set.of(Right.accessKey("ak-1"));
+  static final Set<AccessRight> RIGHTS = Set.of(AccessRight.accessKey("ak-1"));
 
   final TicketSigner signer = new TicketSigner("k1");
 
@@ -85,7 +85,7 @@ final class FakeCoordinator implements AutoCloseable {
   /** The key of the next imports. */
   KeyReference importKey = KeyReference.DEFAULT;
 
-  Transfer transfer = Transfer.PLAIN;
+  TransferMode transfer = TransferMode.PLAIN;
 
   /** The job of the next tasks. */
   CopyJobId job = new CopyJobId("j-1");
@@ -131,9 +131,9 @@ final class FakeCoordinator implements AutoCloseable {
     south = add(south.region.value());
   }
 
-  TaskHead head(TestRegion region) {
+  TaskHeader head(TestRegion region) {
     tasks++;
-    return new TaskHead(new TaskId("t-" + tasks), 1, job, region.region);
+    return new TaskHeader(new TaskId("t-" + tasks), 1, job, region.region);
   }
 
   /** Tickets that are equal are signed once, so their time is a full minute. */
@@ -146,7 +146,7 @@ final class FakeCoordinator implements AutoCloseable {
   }
 
   String pullTicket(
-      SourceSnapshot source, TestRegion target, Optional<TransferTicket.Older> older) {
+      SourceSnapshot source, TestRegion target, Optional<TransferTicket.PatchBase> older) {
     return signer.sign(
         new TransferTicket.Pull(
             new CopyJobId("j-1"),
@@ -254,7 +254,7 @@ final class FakeCoordinator implements AutoCloseable {
     if (list.statusCode() != 200) {
       return list;
     }
-    Blocks blocks =
+    BlockSet blocks =
         BlockHashes.decode(planOf(snapshot).geometry(), segment, list.messages().get(0).bytes())
             .blocks();
     Message all = Message.of(UserCalls.WANT_BLOCKS, blocks.bitmap());
@@ -312,7 +312,7 @@ final class FakeCoordinator implements AutoCloseable {
         prepared,
         receipt.segment(),
         Hashes.sha256Hex(manifest),
-        pullTicket(source, target, base.map(id -> new TransferTicket.Older(id, baseAtSource))),
+        pullTicket(source, target, base.map(id -> new TransferTicket.PatchBase(id, baseAtSource))),
         grantTicket(source, target),
         transfer,
         base,

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A raw file as a disk. */
-class FileDiskTest extends DiskContract implements FileDisk.Bytes {
+class FileDiskTest extends DiskContract implements FileDisk.SparseFile {
   @TempDir Path directory;
 
   private Path file() {

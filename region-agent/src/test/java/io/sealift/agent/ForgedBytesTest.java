@@ -16,7 +16,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -97,7 +97,8 @@ class ForgedBytesTest {
     "WITH_TABLE, PLAIN, segment 0",
     "WITH_TABLE_AND_LIST, PLAIN, the list of segments"
   })
-  void aForgedSourceIsNotCopied(Forgery forgery, Transfer transfer, String what) throws Exception {
+  void aForgedSourceIsNotCopied(Forgery forgery, TransferMode transfer, String what)
+      throws Exception {
     forge(cluster.north, SOURCE, forgery);
     cluster.transfer = transfer;
 

@@ -29,7 +29,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
     try (OpenedSnapshot opened = open();
         SegmentSealer sealer =
             new SegmentSealer(
-                opened.dataKey(), opened.manifest().context(), claimed, Salts.draw())) {
+                opened.dataKey(), opened.manifest().context(), claimed, Salts.generate())) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : claimed.blocks().numbers()) {
         byte[] plain = blocks.block(0, block);
@@ -38,7 +38,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
         frames.writeBytes(sealed);
       }
       List<SegmentReceipt> receipts = new ArrayList<>(opened.manifest().segments());
-      SegmentSealer.Ends ends = sealer.finish(receipts.get(0).attempt());
+      SegmentSealer.HeadAndPadding ends = sealer.finish(receipts.get(0).attempt());
       Path file = FakeCoordinator.file(region, id, 0, ends.receipt().attempt());
       Files.write(file, ends.head());
       Files.write(file, frames.toByteArray(), StandardOpenOption.APPEND);
@@ -54,7 +54,7 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
           opened.manifest().segments().stream()
               .filter(receipt -> !list.dataBlocks(receipt.segment()).isEmpty())
               .toList();
-      writeManifest(opened, receipts, SealedField.of(list, opened.dataKey(), id, Salts.draw()));
+      writeManifest(opened, receipts, SealedField.of(list, opened.dataKey(), id, Salts.generate()));
     }
   }
 

@@ -17,9 +17,9 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.ticket.TicketVerifier;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -48,7 +48,8 @@ class GrantCertificateTest {
   private static final AgentId CALLER = new AgentId("agent-caller");
 
   @TempDir Path directory;
-  private final AgentSigner signer = new AgentSigner(CALLER, new TicketVerifier(new SteadyClock()));
+  private final AgentSigner signer =
+      new AgentSigner(CALLER, new TicketVerifier(new MonotonicClock()));
   private final TlsCertificate registered = ClientCertificates.create(CALLER, Clock.systemUTC());
   private FakeCoordinator cluster;
   private String ticket = "";
@@ -104,7 +105,8 @@ class GrantCertificateTest {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .sslContext(
-                CertificateTrust.pinned(cluster.north.registration().certificateSha256(), shown))
+                LeafCertificateTrust.pinned(
+                    cluster.north.registration().certificateSha256(), shown))
             .build();
     HttpRequest request =
         FakeCoordinator.request(cluster.north, SourceClient.GRANTS, ticket)
@@ -175,7 +177,7 @@ class GrantCertificateTest {
             () -> {
               try (SSLSocket socket =
                   (SSLSocket)
-                      CertificateTrust.pinned(cluster.north.registration().certificateSha256())
+                      LeafCertificateTrust.pinned(cluster.north.registration().certificateSha256())
                           .getSocketFactory()
                           .createSocket(port.host(), port.port())) {
                 socket.setEnabledProtocols(new String[] {"TLSv1.2"});

@@ -10,7 +10,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.SnapshotPlan;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.ticket.TransferTicket;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ class GreedyAccountTest {
   private void stall(int disk) throws Exception {
     String path = "/v1/uploads/s-%d/0".formatted(disk);
     HttpResponse<byte[]> announcement =
-        new UserCalls(cluster.north).announce(path, ticket(disk), KEY, Transfer.FULL);
+        new UserCalls(cluster.north).announce(path, ticket(disk), KEY, TransferMode.FULL);
     stalled.add(UserCalls.begin(announcement, path, new byte[0]));
   }
 

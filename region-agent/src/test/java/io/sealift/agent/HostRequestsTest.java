@@ -16,15 +16,15 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
-import io.sealift.protocol.view.HostKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.security.signature.AccessKey;
 import java.net.http.HttpRequest;
@@ -78,7 +78,8 @@ class HostRequestsTest {
     cluster.close();
   }
 
-  private void serve(Optional<Long> maxOffline, List<HostKey> accessKeys, List<KeyJson> keys) {
+  private void serve(
+      Optional<Long> maxOffline, List<HostAccessKey> accessKeys, List<KeyJson> keys) {
     DiskDigest digest = new TestDisk(GEOMETRY, disk).plan(DISK).digest();
     TestViews.serve(
         north.access,
@@ -103,7 +104,7 @@ class HostRequestsTest {
   }
 
   private HttpResponse<byte[]> announce(String path) throws Exception {
-    return new UserCalls(north).announce(path, proof, KEY, Transfer.FULL);
+    return new UserCalls(north).announce(path, proof, KEY, TransferMode.FULL);
   }
 
   private static Answer run(HttpResponse<byte[]> announcement) throws Exception {
@@ -260,7 +261,7 @@ class HostRequestsTest {
         id,
         "vms",
         north.region,
-        Open.of(state),
+        OpenEnum.of(state),
         1,
         Optional.empty(),
         List.of("alias/vms"),

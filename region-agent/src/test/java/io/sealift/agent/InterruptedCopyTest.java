@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.envelope.PartialSegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.envelope.UnfinishedHead;
 import io.sealift.agent.transfer.FaultProxy;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotGeometry;
@@ -20,7 +20,7 @@ import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,7 +159,7 @@ class InterruptedCopyTest extends WithTwoVersions {
     long patch = Files.size(versions.sharedPatch(0));
     Files.delete(versions.sharedPatch(0));
 
-    assertThat(before + rest()).isBetween(patch, patch + Unit.maxBytes(LARGE));
+    assertThat(before + rest()).isBetween(patch, patch + PatchWindow.maxBytes(LARGE));
     assertThat(cluster.north.patchedSegments()).isEqualTo(2);
   }
 
@@ -189,7 +189,7 @@ class InterruptedCopyTest extends WithTwoVersions {
           }
           return disk;
         });
-    cluster.transfer = Transfer.PLAIN;
+    cluster.transfer = TransferMode.PLAIN;
     interruptAfter(BLOCK + BLOCK / 4);
     cluster.south.services.store().delete(OLD);
 
@@ -276,7 +276,7 @@ class InterruptedCopyTest extends WithTwoVersions {
       case THREE_BLOCKS_AND_A_HALF ->
           Files.write(part(), Arrays.copyOf(bytes, HEAD + 7 * BLOCK / 2));
       case ONE_BAD_BLOCK -> SealedCopyTest.flip(part(), HEAD + 2 * BLOCK);
-      case ONE_BAD_NOTE -> SealedCopyTest.flip(part(), UnfinishedHead.notePosition(2));
+      case ONE_BAD_NOTE -> SealedCopyTest.flip(part(), PartialSegmentHead.notePosition(2));
       case GARBAGE -> Files.write(part(), TwoVersions.random(bytes.length, 3));
     }
 

@@ -13,7 +13,7 @@ import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -120,7 +120,9 @@ class InterruptedUploadTest {
     ReportMessage.RunningAttempt running;
     try (BlockConnection open =
         UserCalls.begin(
-            new UserCalls(south).announce(PATH, ticket, key, Transfer.FULL), PATH, new byte[0])) {
+            new UserCalls(south).announce(PATH, ticket, key, TransferMode.FULL),
+            PATH,
+            new byte[0])) {
       open.sendChunk(ByteBuffer.wrap(body(key, 0, 1)), StopSignal.NONE);
       south.awaitDone(2 * BYTES);
       running =

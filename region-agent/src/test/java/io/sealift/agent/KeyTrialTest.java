@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.protocol.message.KeyTrial;
+import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TransferTicket;
@@ -35,7 +35,7 @@ class KeyTrialTest {
   }
 
   private HttpResponse<byte[]> tried(KeyReference key) throws Exception {
-    byte[] body = StrictJson.bytes(new KeyTrial(FakeCoordinator.ACCOUNT, key));
+    byte[] body = StrictJson.bytes(new KeyTestRequest(FakeCoordinator.ACCOUNT, key));
     String ticket =
         cluster.signer.sign(
             new TransferTicket.TryKey(

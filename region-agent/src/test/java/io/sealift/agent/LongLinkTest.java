@@ -20,7 +20,7 @@ import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +52,7 @@ class LongLinkTest {
   @SuppressWarnings("NullAway.Init")
   private SourceSnapshot source;
 
-  private void start(Transfer transfer) throws Exception {
+  private void start(TransferMode transfer) throws Exception {
     new Random(5).nextBytes(disk);
     cluster = new FakeCoordinator(directory);
     cluster.transfer = transfer;
@@ -77,7 +77,7 @@ class LongLinkTest {
 
   @ParameterizedTest
   @CsvSource({"PLAIN", "COMPACT"})
-  void aCopyOverSeveralConnectionsIsEqual(Transfer transfer) throws Exception {
+  void aCopyOverSeveralConnectionsIsEqual(TransferMode transfer) throws Exception {
     start(transfer);
     // A connection that breaks costs only its own part.
     try (FaultProxy proxy = cluster.throughProxy(FaultProxy.Fault.CUT, 700_000, 2)) {
@@ -96,7 +96,7 @@ class LongLinkTest {
   @ParameterizedTest
   @CsvSource({"PLAIN, false", "PLAIN, true", "COMPACT, true"})
   void aCancelledCopyEndsWithinASecondWhileAllItsConnectionsStall(
-      Transfer transfer, boolean hasOlderVersion) throws Exception {
+      TransferMode transfer, boolean hasOlderVersion) throws Exception {
     start(transfer);
     if (hasOlderVersion) {
       byte[] older = disk.clone();

@@ -16,12 +16,12 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotProblem;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,7 +94,7 @@ class NewerSnapshotTest {
 
   @Test
   void newFieldsStopOnlyTheSweep() throws Exception {
-    assertThat(snapshots.areCertain(ID)).isTrue();
+    assertThat(snapshots.isManifestVerified(ID)).isTrue();
     Manifest manifest = rewrite("}", ",\"later\":[1]}");
 
     cluster.copied(cluster.south, KeyReference.DEFAULT, plan, manifest.segments());
@@ -102,7 +102,7 @@ class NewerSnapshotTest {
     assertThat(cluster.exported(cluster.south, plan.snapshotId(), GEOMETRY)).isEqualTo(disk);
     assertThat(scrub(manifest)).isEmpty();
     assertThat(rebuild()).isEmpty();
-    assertThat(snapshots.areCertain(ID)).isFalse();
+    assertThat(snapshots.isManifestVerified(ID)).isFalse();
   }
 
   @Test
@@ -120,10 +120,10 @@ class NewerSnapshotTest {
             new SnapshotProblem(
                 ID,
                 false,
-                new Quotation(
+                new UntrustedText(
                     "snapshot s-1 in region north " + NEEDS + ProgramRelease.CURRENT.version())));
     assertThat(rebuild()).containsExactly(FailureCode.NEEDS_UPGRADE);
-    assertThat(snapshots.areCertain(ID)).isFalse();
+    assertThat(snapshots.isManifestVerified(ID)).isFalse();
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TargetDirective;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,7 +170,7 @@ class OlderVersionTest {
         segments(cluster.south, copy).stream().mapToLong(SegmentSealed::transferredBytes).sum();
     sent += transferred;
     // The answers of a survey cross in the other direction.
-    if (cluster.transfer == Transfer.PLAIN || cluster.baseAtSource.isPresent()) {
+    if (cluster.transfer == TransferMode.PLAIN || cluster.baseAtSource.isPresent()) {
       cluster.north.awaitSent(sent);
     }
     return transferred;
@@ -220,7 +220,7 @@ class OlderVersionTest {
   @ParameterizedTest
   @CsvSource({"PLAIN, 0, false", "PLAIN, 5, true", "COMPACT, 10, false", "COMPACT, 15, true"})
   void onlyChangesCrossAndTheCopyNeedsNoOlderVersion(
-      Transfer transfer, long firstSeed, boolean sourceHasIt) throws Exception {
+      TransferMode transfer, long firstSeed, boolean sourceHasIt) throws Exception {
     cluster.transfer = transfer;
     for (long seed = firstSeed; seed < firstSeed + SEEDS; seed++) {
       onlyChangesCross(seed, sourceHasIt);
@@ -248,7 +248,7 @@ class OlderVersionTest {
       long transferred = transferred(source, copy);
 
       long segments = segments(cluster.north, source.snapshotId()).size();
-      if (cluster.transfer == Transfer.PLAIN) {
+      if (cluster.transfer == TransferMode.PLAIN) {
         assertThat(transferred)
             .as("seed %d, %s", seed, change)
             .isLessThanOrEqualTo(changedBytes(old, disk) + segments * HEAD);

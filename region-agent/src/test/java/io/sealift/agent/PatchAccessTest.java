@@ -13,7 +13,7 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.envelope.SealContext;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.transfer.AgentSigner;
@@ -44,21 +44,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("gate")
 class PatchAccessTest extends WithTwoVersions {
   private static final int HEAD = PatchHead.length(SMALL, 0);
-  private static final Optional<TransferTicket.Older> PAIR =
-      Optional.of(new TransferTicket.Older(OLD, Optional.of(KEPT)));
+  private static final Optional<TransferTicket.PatchBase> PAIR =
+      Optional.of(new TransferTicket.PatchBase(OLD, Optional.of(KEPT)));
 
   private final byte[] other = TwoVersions.random((int) SMALL.sizeBytes(), 7);
 
   /** Fetches the head of the first segment's patch, as one more agent of the south. */
-  private byte[] head(BlockPath.Kind kind, Optional<TransferTicket.Older> pair)
+  private byte[] head(BlockPath.Kind kind, Optional<TransferTicket.PatchBase> pair)
       throws FailureException {
     AgentId id = new AgentId("second");
     AgentSigner signer = new AgentSigner(id, cluster.south.services.tickets());
     AgentRegistered south = cluster.south.registration();
     cluster.north.meet(
         FakeCoordinator.changed(south, id, south.blockEndpoint(), signer.publicKey()));
-    BlockClient.Pull pull =
-        new BlockClient.Pull(
+    BlockClient.RangeRequest pull =
+        new BlockClient.RangeRequest(
             BlockPath.of(kind, NEW, 0),
             List.of(new ByteRange(0, HEAD)),
             cluster.pullTicket(versions.source, cluster.south, pair));
@@ -76,10 +76,10 @@ class PatchAccessTest extends WithTwoVersions {
    */
   private PatchHead open(byte[] head, SnapshotId dataKey, TestRegion site, PatchKind kind)
       throws FailureException {
-    byte[] secret = new OlderSnapshots(TwoVersions.snapshots(site)).secret(OLD, kind);
+    byte[] secret = new DeltaBases(TwoVersions.snapshots(site)).secret(OLD, kind);
     try (OpenedSnapshot opened = TwoVersions.snapshots(cluster.north).open(dataKey);
         PatchKey key =
-            new PatchKey.Source(
+            new PatchKey.KeyMaterial(
                     opened.dataKey(), new SealContext(versions.source.sealId(), SMALL), secret)
                 .of(0, head)) {
       return key.openHead(head);
@@ -115,7 +115,7 @@ class PatchAccessTest extends WithTwoVersions {
     versions.copyTo(cluster.south);
     cluster.baseAtSource = Optional.empty();
     versions.copyTo(cluster.south);
-    var onlyAtSite = Optional.of(new TransferTicket.Older(OLD, Optional.empty()));
+    var onlyAtSite = Optional.of(new TransferTicket.PatchBase(OLD, Optional.empty()));
     assertThat(head(BlockPath.Kind.SURVEYED_PATCHES, onlyAtSite)).hasSize(HEAD);
 
     for (BlockPath.Kind kind : List.of(BlockPath.Kind.PATCHES, BlockPath.Kind.SURVEYED_PATCHES)) {

@@ -13,15 +13,15 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.patch.Patches;
+import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -33,7 +33,7 @@ import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.ticket.TransferTicket;
 import java.nio.file.Files;
@@ -181,7 +181,7 @@ class PatchedCopyTest extends WithTwoVersions {
   @Test
   void aSourceThatCannotStoreAPatchSendsItsBlocksUnchanged() throws Exception {
     start(SMALL, TwoVersions::touched);
-    Path spare = cluster.north.services.store().spare().directory();
+    Path spare = cluster.north.services.store().cache().directory();
     Files.delete(spare);
     Files.createFile(spare);
 
@@ -193,7 +193,7 @@ class PatchedCopyTest extends WithTwoVersions {
   @Test
   void aCopyWithARateLimitUsesAPatch() throws Exception {
     start(SMALL, TwoVersions::touched);
-    cluster.transfer = Transfer.AUTO;
+    cluster.transfer = TransferMode.AUTO;
     TargetDirective limited =
         new TargetDirective(TargetDirective.State.RUN, Optional.of(10_000_000L));
     cluster
@@ -207,7 +207,7 @@ class PatchedCopyTest extends WithTwoVersions {
 
   @ParameterizedTest
   @ValueSource(strings = {"PLAIN", "FULL"})
-  void aUserCanRefusePatches(Transfer transfer) throws Exception {
+  void aUserCanRefusePatches(TransferMode transfer) throws Exception {
     start(SMALL, TwoVersions::touched);
     cluster.transfer = transfer;
 
@@ -263,7 +263,7 @@ class PatchedCopyTest extends WithTwoVersions {
     TransferTicket.Pull ticket = ticket();
     Duration limit = Duration.ofSeconds(2);
 
-    try (Patches patches =
+    try (PatchService patches =
         patchesWith(
             () -> {
               hangs.countDown();
@@ -293,7 +293,7 @@ class PatchedCopyTest extends WithTwoVersions {
   void anErrorInAMakerReachesTheWaitingSite() throws Exception {
     start(SMALL, TwoVersions::touched);
 
-    try (Patches patches =
+    try (PatchService patches =
         patchesWith(
             () -> {
               throw new OutOfMemoryError("provoked");
@@ -307,19 +307,19 @@ class PatchedCopyTest extends WithTwoVersions {
   }
 
   private TransferTicket.Pull ticket() {
-    var older = Optional.of(new TransferTicket.Older(OLD, Optional.of(KEPT)));
+    var older = Optional.of(new TransferTicket.PatchBase(OLD, Optional.of(KEPT)));
     return new TransferTicket.Pull(
         cluster.job, cluster.north.region, cluster.south.region, NEW, 0, 3, older, Instant.MAX);
   }
 
-  private Patches patchesWith(Runnable fault) {
+  private PatchService patchesWith(Runnable fault) {
     TestRegion north = cluster.north;
     SegmentStore store = north.services.store();
-    return new Patches(
+    return new PatchService(
         new CommittedSnapshots(
             north.region, store, new FaultyKeys(north.kms, fault), (snapshot, segment) -> {}),
-        store.spare(),
-        new UnitPool(64 << 20),
+        store.cache(),
+        new PatchBufferPool(64 << 20),
         16 << 20,
         new SimpleMeterRegistry());
   }
@@ -327,7 +327,7 @@ class PatchedCopyTest extends WithTwoVersions {
   /** Injects a fault into each thread that makes a patch, when it unwraps a key. */
   private record FaultyKeys(Kms kms, Runnable fault) implements KeyWrapper {
     @Override
-    public KeyWrapper on(KeyWork work) {
+    public KeyWrapper on(KeyAuditContext work) {
       return this;
     }
 

@@ -22,7 +22,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TargetDirective;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ class ReadManifestsTest {
   @Test
   void aCancelledRebuildReadsNothing() throws Exception {
     TestRegion region = cluster.north;
-    TaskHead head = cluster.head(region);
+    TaskHeader head = cluster.head(region);
     TargetDirective cancel = new TargetDirective(TargetDirective.State.CANCELLED, Optional.empty());
     region
         .services

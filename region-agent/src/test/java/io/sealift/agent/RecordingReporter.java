@@ -14,7 +14,7 @@ final class RecordingReporter implements Reporter {
   private boolean losesNext;
 
   @Override
-  public synchronized void hint(ReportMessage message) {
+  public synchronized void sendBestEffort(ReportMessage message) {
     hints.add(message);
   }
 

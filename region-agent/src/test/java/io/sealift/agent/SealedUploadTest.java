@@ -8,7 +8,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -190,9 +190,9 @@ class SealedUploadTest {
     String line = "the transfer is not announced, or has started";
     byte[] body = UserCalls.seal(KEY, List.of(list("80"), Message.block(0, BYTES)));
     HttpResponse<byte[]> first =
-        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, Transfer.FULL);
+        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, TransferMode.FULL);
     HttpResponse<byte[]> second =
-        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, Transfer.FULL);
+        calls().announce("/v1/uploads/s-import/0", ticket(), KEY, TransferMode.FULL);
 
     assertThat(start(first, "/v1/uploads/s-import/0", body).statusCode()).isEqualTo(200);
     refused(start(first, "/v1/uploads/s-import/0", body), 401, line);

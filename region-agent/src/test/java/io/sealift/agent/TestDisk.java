@@ -1,7 +1,7 @@
 package io.sealift.agent;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotGeometry;
@@ -53,7 +53,7 @@ public final class TestDisk {
   public BlockHashes hashes(int segment, BitSet blocks) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     blocks.stream().forEach(n -> all.writeBytes(Hashes.newSha256().digest(block(segment, n))));
-    return new BlockHashes(new Blocks(geometry, segment, blocks), all.toByteArray());
+    return new BlockHashes(new BlockSet(geometry, segment, blocks), all.toByteArray());
   }
 
   public DiskHashes hashes() {

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.MonitoredKms;
-import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.server.HostHandler;
 import io.sealift.agent.site.HostAccess;
@@ -25,11 +25,11 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.ticket.CoordinatorTime;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.File;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -60,10 +60,10 @@ final class TestRegion implements AutoCloseable {
   final HttpClient client;
 
   TestRegion(String name, Path root) throws Exception {
-    this(name, root, KeyRingPlace.in(root.resolve(name).resolve("keys")));
+    this(name, root, KeyRingLocation.in(root.resolve(name).resolve("keys")));
   }
 
-  TestRegion(String name, Path root, KeyRingPlace place) throws Exception {
+  TestRegion(String name, Path root, KeyRingLocation place) throws Exception {
     this.region = new RegionId(name);
     this.directory = root.resolve(name);
     Kms local = LoneKms.ring(place, region, Clock.systemUTC()).keyService();
@@ -92,15 +92,17 @@ final class TestRegion implements AutoCloseable {
     OpenedStore store = OpenedStore.at(settings.storeLocation(new SimpleMeterRegistry()), settings);
     this.access =
         new HostAccess(
-            region, new CoordinatorTime(Clock.systemUTC(), new SteadyClock()), new SteadyClock());
+            region,
+            new CoordinatorTime(Clock.systemUTC(), new MonotonicClock()),
+            new MonotonicClock());
     var parts =
-        new AgentServices.Parts(
+        new AgentServices.Dependencies(
             kms, reporter, new HostHandler(access, kms, audit, telemetry.registry()));
     this.services = new AgentServices(settings, store, parts, telemetry, Optional::empty);
     this.client =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .sslContext(CertificateTrust.pinned(registration().certificateSha256()))
+            .sslContext(LeafCertificateTrust.pinned(registration().certificateSha256()))
             .build();
   }
 
@@ -110,7 +112,7 @@ final class TestRegion implements AutoCloseable {
 
   /** Makes the agents of both regions known to each other. */
   void meet(AgentRegistered agent) {
-    services.sources().agents().heard(agent, Instant.now());
+    services.sources().agents().recordRegistration(agent, Instant.now());
   }
 
   /** The segment files of a snapshot, also the unfinished ones. */

@@ -16,7 +16,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class TwoVersions implements AutoCloseable {
     cluster.imported(cluster.south, OLD.value(), geometry, older);
     cluster.base = Optional.of(OLD);
     cluster.baseAtSource = Optional.of(KEPT);
-    cluster.transfer = Transfer.COMPACT;
+    cluster.transfer = TransferMode.COMPACT;
   }
 
   static byte[] random(int length, long seed) {
@@ -224,7 +224,7 @@ final class TwoVersions implements AutoCloseable {
 
   /** The north's patch of a segment between its own two versions. */
   Path sharedPatch(int segment) {
-    return north.services.store().spare().patch(NEW, segment, KEPT.value());
+    return north.services.store().cache().patch(NEW, segment, KEPT.value());
   }
 
   @Override

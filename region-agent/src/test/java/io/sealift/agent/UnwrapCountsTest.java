@@ -16,7 +16,7 @@ import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -84,7 +84,7 @@ class UnwrapCountsTest {
     SnapshotPlan plan = plan(cluster.imported(north, "s-new", GEOMETRY, disk));
     cluster.job = new CopyJobId("j-1");
     cluster.base = Optional.of(OLD);
-    cluster.transfer = Transfer.COMPACT;
+    cluster.transfer = TransferMode.COMPACT;
 
     cluster.copied(south, KeyReference.DEFAULT, plan, receipts());
 

@@ -6,7 +6,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -79,7 +79,7 @@ record UserCalls(TestRegion region) {
   }
 
   /** Announces a transfer at the control port. */
-  HttpResponse<byte[]> announce(String path, String ticket, byte[] key, Transfer transfer)
+  HttpResponse<byte[]> announce(String path, String ticket, byte[] key, TransferMode transfer)
       throws Exception {
     String body =
         "{\"key\":\"%s\",\"transfer\":\"%s\"}"
@@ -157,7 +157,7 @@ record UserCalls(TestRegion region) {
   /** Announces a transfer that compares nothing, and runs it. */
   Answer transfer(String path, String ticket, byte[] key, byte[] body, int... blocks)
       throws Exception {
-    return run(announce(path, ticket, key, Transfer.FULL), path, key, body, blocks);
+    return run(announce(path, ticket, key, TransferMode.FULL), path, key, body, blocks);
   }
 
   static byte[] seal(byte[] key, List<Message> messages) throws Exception {

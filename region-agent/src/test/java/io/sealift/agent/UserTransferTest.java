@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
 import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
@@ -19,7 +19,7 @@ import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.TargetDirective;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.ticket.TicketVerifier;
 import java.io.IOException;
 import java.net.URI;
@@ -182,7 +182,7 @@ class UserTransferTest {
         assertThat(cluster.north.reporter.published(SegmentSealed.class)).isEmpty();
       }
 
-      cluster.north.services.tickets().withdraw(Right.accessKey("ak-1"));
+      cluster.north.services.tickets().withdraw(AccessRight.accessKey("ak-1"));
 
       assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(running)).statusCode()).isEqualTo(401);
     }
@@ -222,7 +222,9 @@ class UserTransferTest {
   private BlockConnection started(String path, String ticket, byte[] start) throws Exception {
     BlockConnection running =
         UserCalls.begin(
-            new UserCalls(cluster.north).announce(path, ticket, KEY, Transfer.FULL), path, start);
+            new UserCalls(cluster.north).announce(path, ticket, KEY, TransferMode.FULL),
+            path,
+            start);
     assertThat(running.readHead(StopSignal.NONE).status()).isEqualTo(200);
     return running;
   }
@@ -246,7 +248,7 @@ class UserTransferTest {
       if (withItsSigner) {
         tickets.forget("k1");
       } else {
-        tickets.withdraw(Right.accessKey("ak-1"));
+        tickets.withdraw(AccessRight.accessKey("ak-1"));
       }
       // More than sockets and buffers hold is never sent.
       Answer answer =

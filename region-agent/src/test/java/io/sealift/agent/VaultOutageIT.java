@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.kms.ManualTime;
-import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.testing.VaultServer;
@@ -20,7 +20,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,7 +64,7 @@ class VaultOutageIT {
     KeySettings keys = vault.keys(name, root.resolve(name + "-keys"));
     vault.newToken(name);
     return new TestRegion(
-        name, root, new KeyRingPlace(keys, Optional::empty, new SimpleMeterRegistry(), clock));
+        name, root, new KeyRingLocation(keys, Optional::empty, new SimpleMeterRegistry(), clock));
   }
 
   private void revoke(String region) throws Exception {
@@ -84,7 +84,7 @@ class VaultOutageIT {
 
   @ParameterizedTest
   @CsvSource({"north,PLAIN", "north,COMPACT", "south,PLAIN"})
-  void aCopyThatHasItsKeysWaits(String region, Transfer transfer) throws Exception {
+  void aCopyThatHasItsKeysWaits(String region, TransferMode transfer) throws Exception {
     TestRegion south = cluster.south;
     cluster.transfer = transfer;
     SnapshotPlan plan = cluster.copyPlan(new SnapshotId("s-copy"), source);

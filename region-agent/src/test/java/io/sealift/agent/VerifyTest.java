@@ -11,13 +11,13 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotProblem;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +88,7 @@ class VerifyTest {
             new SnapshotProblem(
                 ID,
                 true,
-                new Quotation(
+                new UntrustedText(
                     "block 1 of segment 2 of snapshot s-1 does not open: it was altered")));
     assertThat(cluster.download(north, ID, 0).statusCode()).isEqualTo(200);
   }
@@ -117,7 +117,7 @@ class VerifyTest {
       assertThat(problems())
           .containsExactly(
               new SnapshotProblem(
-                  ID, true, new Quotation("the manifest of snapshot s-1 was altered")));
+                  ID, true, new UntrustedText("the manifest of snapshot s-1 was altered")));
       SealedCopyTest.flip(manifest, position);
     }
     assertThat(problems()).isEmpty();

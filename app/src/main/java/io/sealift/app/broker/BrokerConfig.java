@@ -7,7 +7,7 @@ import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.authority.RoleCertificate;
-import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,16 +62,18 @@ public record BrokerConfig(
     return new BrokerConfig(host, other, localPort, data, certificate);
   }
 
-/** Starts the broker in this process.
- * @throws CommandFailure with {@code USAGE} if a certificate file cannot be read
- * @throws IOException if the broker does not start, for example on a full disk
- */
+  /**
+   * Starts the broker in this process.
+   *
+   * @throws CommandFailure with {@code USAGE} if a certificate file cannot be read
+   * @throws IOException if the broker does not start, for example on a full disk
+   */
   public EmbeddedKafka start() throws IOException, CommandFailure {
     Path keyStore = readable(certificate.resolve(RoleCertificate.BOTH));
     Path authorities = readable(certificate.resolve(RoleCertificate.AUTHORITIES));
-    OwnCertificate unused = OwnCertificate.open(keyStore, Instant.now());
-    return EmbeddedKafka.reachable(
-        data, host, port, localPort, new CertificateSecurity(keyStore, authorities));
+    ReloadingCertificate unused = ReloadingCertificate.open(keyStore, Instant.now());
+    return EmbeddedKafka.startSecured(
+        data, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
   }
 
   // Without this check, Kafka's log would hide the reason among hundreds of lines.

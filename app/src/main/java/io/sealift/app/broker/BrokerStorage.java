@@ -27,8 +27,8 @@ import org.apache.kafka.server.common.MetadataVersion;
 /** The storage of the embedded broker: the folder {@code data/} in its directory. */
 final class BrokerStorage {
   /**
-   * The free space that a start requires. If there is no room for index files when Kafka starts, it considers its records damaged and
-   * deletes them.
+   * The free space that a start requires. If there is no room for index files when Kafka starts, it
+   * considers its records damaged and deletes them.
    */
   private static final long START_BYTES = 64 << 20;
 
@@ -47,7 +47,9 @@ final class BrokerStorage {
 
   private static final Pattern FORMAT_MARK = Pattern.compile("sealift-format-(\\d{1,4})-?(.*)");
 
-  /** The name of the file that marks the data format. It is empty, so no power cut can damage it. */
+  /**
+   * The name of the file that marks the data format. It is empty, so no power cut can damage it.
+   */
   private static final String CURRENT_FORMAT = "sealift-format-" + DataFormat.CURRENT;
 
   private final Path data;
@@ -96,7 +98,7 @@ final class BrokerStorage {
     }
     // Nothing is deleted earlier, because distrust() deletes one of the files that are read.
     for (Path file : zeroed) {
-      distrust();
+      forceLogRecovery();
       Files.deleteIfExists(file);
     }
   }
@@ -166,7 +168,7 @@ final class BrokerStorage {
   }
 
   /** Makes the next start check all records, as after a crash. */
-  void distrust() throws IOException {
+  void forceLogRecovery() throws IOException {
     Files.deleteIfExists(data.resolve(CLEAN_STOP));
   }
 

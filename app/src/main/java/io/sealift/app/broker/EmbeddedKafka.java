@@ -1,6 +1,6 @@
 package io.sealift.app.broker;
 
-import io.sealift.net.server.OwnSockets;
+import io.sealift.net.server.TcpSocketTuning;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -47,7 +47,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   private static final byte RECORD_FORMAT = 2;
 
   private final BrokerStorage storage;
-  private final BrokerGuard connections;
+  private final BrokerConnectionLimiter connections;
   private final Map<String, String> settings;
   private final String host;
   private final int port;
@@ -75,11 +75,13 @@ public final class EmbeddedKafka implements AutoCloseable {
       String host,
       int port,
       Optional<Integer> localPort,
-      Optional<CertificateSecurity> security) {
+      Optional<BrokerTlsSettings> security) {
     this.host = host;
     try {
       this.storage = BrokerStorage.open(directory);
-      this.connections = new BrokerGuard(new KnownAddresses(directory.resolve("known-addresses")));
+      this.connections =
+          new BrokerConnectionLimiter(
+              new KnownClientAddresses(directory.resolve("known-addresses")));
       this.port = port == 0 ? FreePort.remembered(directory.resolve(PORT_FILE)) : port;
       this.settings =
           BrokerSettings.of(storage.data(), host, this.port, FreePort.anyBut(this.port));
@@ -89,9 +91,9 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
     security.ifPresent(secured -> settings.putAll(secured.settings(settings)));
     localPort.ifPresent(local -> BrokerSettings.addLocalListener(settings, local));
-    KafkaExit.tell(onFailure);
+    KafkaExitInterceptor.addListener(onFailure);
     start();
-    int period = BrokerGuard.PERIOD_SECONDS;
+    int period = BrokerConnectionLimiter.PERIOD_SECONDS;
     var unused =
         keeper.scheduleWithFixedDelay(vital(connections::nextPeriod), 1, period, TimeUnit.SECONDS);
   }
@@ -102,12 +104,12 @@ public final class EmbeddedKafka implements AutoCloseable {
    * @param host the name under which clients reach this machine; 127.0.0.1 admits no other machine
    * @throws IOException with the reason, if the broker does not start
    */
-  public static EmbeddedKafka reachable(
+  public static EmbeddedKafka startSecured(
       Path directory,
       String host,
       int port,
       Optional<Integer> localPort,
-      CertificateSecurity security)
+      BrokerTlsSettings security)
       throws IOException {
     try {
       return new EmbeddedKafka(directory, host, port, localPort, Optional.of(security));
@@ -118,8 +120,11 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
-  /** Renames the data directory of a stopped broker, so that it starts empty. The old data may be too damaged for a start.
- * @throws IOException if the data has a format that this release cannot read
+  /**
+   * Renames the data directory of a stopped broker, so that it starts empty. The old data may be
+   * too damaged for a start.
+   *
+   * @throws IOException if the data has a format that this release cannot read
    */
   public static void setAside(Path directory) throws IOException {
     BrokerStorage.setAside(directory);
@@ -129,7 +134,7 @@ public final class EmbeddedKafka implements AutoCloseable {
    * Loads the libraries that a broker would load later: for its sockets, and for each compression.
    */
   public static void loadNativeCode() {
-    OwnSockets.loadNativeCode();
+    TcpSocketTuning.loadNativeCode();
     for (String kind : List.of("lz4", "snappy", "zstd")) {
       try (OutputStream output =
           Compression.of(kind)
@@ -154,11 +159,12 @@ public final class EmbeddedKafka implements AutoCloseable {
     guard.start();
     try {
       KafkaRaftServer fresh =
-          new KafkaRaftServer(new KafkaConfig(settings, false), new SteadyTime(storage.data()));
+          new KafkaRaftServer(
+              new KafkaConfig(settings, false), new MonotonicKafkaTime(storage.data()));
       fresh.startup();
       server = fresh;
-      OwnSockets.limitPackets(port);
-      KafkaSockets.install(fresh, connections);
+      TcpSocketTuning.clampSegmentSize(port);
+      LimitingChannelBuilder.install(fresh, connections);
       startedAt = System.nanoTime();
     } finally {
       starting = false;
@@ -216,7 +222,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       return;
     }
     try {
-      storage.distrust();
+      storage.forceLogRecovery();
       start();
       LOGGER.atWarn().log("kafka has started again");
     } catch (IOException | RuntimeException e) {
@@ -233,7 +239,10 @@ public final class EmbeddedKafka implements AutoCloseable {
     }
   }
 
-  /** Wraps a task so that its failure ends the process. The executor would swallow the failure, and leave the process without a working broker. */
+  /**
+   * Wraps a task so that its failure ends the process. The executor would swallow the failure, and
+   * leave the process without a working broker.
+   */
   @SuppressWarnings("checkstyle:IllegalCatch")
   private static Runnable vital(Runnable work) {
     return () -> {
@@ -254,7 +263,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   /** Stops the broker. Everything that it accepted is on disk afterwards. */
   @Override
   public void close() {
-    KafkaExit.forget(onFailure);
+    KafkaExitInterceptor.removeListener(onFailure);
     Future<?> stopped =
         keeper.submit(
             () -> {

@@ -64,7 +64,7 @@ public final class FreePort {
   }
 
   /** Returns the port if it is free, otherwise any free port. 0 means any port. */
-  public static int keep(int port) throws IOException {
+  public static int preferredOrAny(int port) throws IOException {
     try (ServerSocket socket = bound(port, true)) {
       return port == 0 ? any() : socket.getLocalPort();
     } catch (BindException e) {
@@ -72,10 +72,10 @@ public final class FreePort {
     }
   }
 
-  /** Like {@link #keep}, for the port in a file. Writes the result into the file. */
+  /** Like {@link #preferredOrAny}, for the port in a file. Writes the result into the file. */
   static int remembered(Path file) throws IOException {
     String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-    int port = keep(parse(last));
+    int port = preferredOrAny(parse(last));
     if (port != parse(last)) {
       AtomicFile.writePrivate(file, Integer.toString(port));
     }
@@ -89,8 +89,11 @@ public final class FreePort {
         : 0;
   }
 
-  /** Checks a port that the user chose.
- * @throws IOException if the port cannot be bound */
+  /**
+   * Checks a port that the user chose.
+   *
+   * @throws IOException if the port cannot be bound
+   */
   public static void require(int port) throws IOException {
     try {
       bound(port, true).close();

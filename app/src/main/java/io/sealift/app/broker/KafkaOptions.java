@@ -4,7 +4,7 @@ import io.sealift.cli.argument.PathConverter;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.security.authority.RoleCertificate;
 import java.io.IOException;
 import java.io.Reader;
@@ -32,16 +32,16 @@ public final class KafkaOptions {
         "The rights of a Kafka super user: the directory 'admin' of 'init certificates', or a file"
             + " with client properties (security.protocol, ssl.*)."
       },
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path config;
 
   /**
    * Returns the settings of a role, with the address and the rights that the options name.
    *
-   * @param rights the rights if the options name none; empty for those of the role 
- * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
- */
-  public KafkaSettings over(KafkaSettings role, Optional<Path> rights)
+   * @param rights the rights if the options name none; empty for those of the role
+   * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
+   */
+  public KafkaSettings applyTo(KafkaSettings role, Optional<Path> rights)
       throws IOException, CommandFailure {
     KafkaOptions all = new KafkaOptions();
     all.config = config == null ? rights.orElse(null) : config;
@@ -78,7 +78,7 @@ public final class KafkaOptions {
   private Map<String, String> properties() throws IOException {
     Map<String, String> properties = new TreeMap<>();
     if (config != null) {
-      RootPaths.requireSafeContent(config);
+      RootPathChecks.requireSafeContent(config);
     }
     if (config != null && Files.isDirectory(config)) {
       properties.putAll(RoleCertificate.clientProperties(config));

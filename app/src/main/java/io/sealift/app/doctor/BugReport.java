@@ -1,15 +1,15 @@
 package io.sealift.app.doctor;
 
-import io.sealift.agent.diagnosis.AgentNotes;
+import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialLayout;
 import io.sealift.cli.help.VersionCommand;
 import io.sealift.model.AgentId;
 import io.sealift.net.dial.MachineAddresses;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.operations.doctor.Redaction;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.operations.doctor.SecretRedactor;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
@@ -30,17 +30,23 @@ import java.util.stream.Stream;
  * Confined to one thread.
  */
 final class BugReport {
-  /** The text settings that the report shows. Others may contain secrets, such as a password command. */
+  /**
+   * The text settings that the report shows. Others may contain secrets, such as a password
+   * command.
+   */
   private static final Pattern SHOWN_TEXTS = Pattern.compile(".*[.-](host|servers|id|region|url)");
 
-  private final Redaction redaction = new Redaction();
+  private final SecretRedactor redaction = new SecretRedactor();
   private final Map<String, List<String>> sections = new LinkedHashMap<>();
 
-  Redaction redaction() {
+  SecretRedactor redaction() {
     return redaction;
   }
 
-  /** Registers the secrets in the settings for redaction. A malformed line counts too, because it may be a pasted secret that an error message would repeat. */
+  /**
+   * Registers the secrets in the settings for redaction. A malformed line counts too, because it
+   * may be a pasted secret that an error message would repeat.
+   */
   void learn(Properties settings) {
     redaction.learn(settings);
     settings.stringPropertyNames().stream()
@@ -56,17 +62,19 @@ final class BugReport {
           !key.type().equals(ConfigType.TEXT) || SHOWN_TEXTS.matcher(key.name()).matches();
       values
           .find(key)
-          .ifPresent(value -> lines.add(key.name() + " = " + (isShown ? value : Redaction.HIDDEN)));
+          .ifPresent(
+              value -> lines.add(key.name() + " = " + (isShown ? value : SecretRedactor.HIDDEN)));
     }
-    values.open().keySet().stream()
+    values.passThrough().keySet().stream()
         .sorted()
         .forEach(
             name ->
-                lines.add(KafkaSettings.CLIENT_KEYS.prefix() + name + " = " + Redaction.HIDDEN));
+                lines.add(
+                    KafkaSettings.CLIENT_KEYS.prefix() + name + " = " + SecretRedactor.HIDDEN));
     sections.put("Settings in " + source, lines);
   }
 
-  void addNotes(AgentId agent, AgentNotes notes) {
+  void addNotes(AgentId agent, DiagnosticState notes) {
     sections.put(
         "Absences of " + agent,
         notes.absences().stream()
@@ -79,7 +87,7 @@ final class BugReport {
                             away.cause().words(),
                             away.detail().map(text -> ": " + text.text()).orElse("")))
             .toList());
-    sections.put("Log of " + agent, notes.log().stream().map(Quotation::text).toList());
+    sections.put("Log of " + agent, notes.log().stream().map(UntrustedText::text).toList());
   }
 
   /** Collects the facts of the system, and returns the whole report. */
@@ -142,10 +150,11 @@ final class BugReport {
     all.forEach(
         (title, lines) ->
             text.append(
-                redaction.of("## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
+                redaction.redact(
+                    "## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
     return text.toString()
         .lines()
-        .map(line -> ForeignText.printable(line.replace('\t', ' ')))
+        .map(line -> TextSanitizer.printable(line.replace('\t', ' ')))
         .collect(Collectors.joining("\n"));
   }
 }

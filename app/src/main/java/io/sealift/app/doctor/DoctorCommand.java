@@ -4,21 +4,21 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.TrialLayout;
 import io.sealift.cli.NativeCodeCheck;
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.terminal.CheckLines;
+import io.sealift.cli.terminal.DoctorCheckFormatter;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.follow.FollowTimers;
-import io.sealift.client.follow.LastPass;
+import io.sealift.client.follow.LastPassResult;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.model.RegionId;
-import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.protocol.api.DiagnosisApi.CheckJson;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.ActingUser;
@@ -49,7 +49,7 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand extends Subcommand {
   private static final Path SERVE = MachineLayout.PACKAGE.settings().resolve("serve.env");
 
-  private final Checklist list = new Checklist();
+  private final CheckRunner list = new CheckRunner();
   private final BugReport report = new BugReport();
   private Optional<TrialLayout> trial = Optional.empty();
 
@@ -97,19 +97,19 @@ public final class DoctorCommand extends Subcommand {
     }
     List<CheckJson> checks =
         results.stream()
-            .map(result -> CheckJson.of(report.redaction().of(result), Quotation::text))
+            .map(result -> CheckJson.of(report.redaction().redact(result), UntrustedText::text))
             .toList();
     long failed = results.stream().filter(CheckResult::hasFailed).count();
     long good =
         results.stream().filter(result -> result.verdict() == CheckResult.Verdict.OK).count();
-    CheckLines.of(checks).forEach(printout::line);
+    DoctorCheckFormatter.of(checks).forEach(printout::line);
     printout.line(
         "%d ok, %d failed, %d not checked."
             .formatted(good, failed, results.size() - good - failed));
     if (reportFile != null) {
       try {
         AtomicFile.writePrivate(
-            reportFile, report.text(CheckLines.of(checks), environment(), trial));
+            reportFile, report.text(DoctorCheckFormatter.of(checks), environment(), trial));
       } catch (IOException e) {
         throw CommandFailure.failed(
             "cannot write %s: %s".formatted(reportFile, Directories.reason(e)), e);
@@ -161,7 +161,7 @@ public final class DoctorCommand extends Subcommand {
               "programs cannot run from %s (noexec)".formatted(place),
               "add -Djava.io.tmpdir=DIRECTORY to SEALIFT_JAVA_OPTS");
     } catch (IOException e) {
-      return Checklist.unfinished("disk", place.toString(), e);
+      return CheckRunner.unfinished("disk", place.toString(), e);
     }
   }
 
@@ -201,7 +201,7 @@ public final class DoctorCommand extends Subcommand {
         list.add(
             SystemTools.unit(unit + ".timer")
                 .orElseGet(() -> SystemTools.stopped(unit + ".timer")));
-        LastPass.in(cache)
+        LastPassResult.read(cache)
             .flatMap(pass -> pass.report().error())
             .ifPresent(
                 error ->
@@ -216,7 +216,7 @@ public final class DoctorCommand extends Subcommand {
       }
     } catch (IOException | IllegalArgumentException e) {
       list.add(
-          Checklist.unfinished("settings", "the settings of the timers and of sealift-serve", e));
+          CheckRunner.unfinished("settings", "the settings of the timers and of sealift-serve", e));
     }
   }
 
@@ -234,7 +234,8 @@ public final class DoctorCommand extends Subcommand {
             CheckResult.failed(
                 "service",
                 "the trial does not run",
-                "sealift up --dir " + ShellWord.quoted(cluster.trial().orElseThrow().toString())));
+                "sealift up --dir "
+                    + ShellQuoting.quoted(cluster.trial().orElseThrow().toString())));
         return;
       }
 

@@ -4,18 +4,18 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
 import io.sealift.client.site.SavedSites;
-import io.sealift.client.site.Site;
+import io.sealift.client.site.SiteClient;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.AgentPorts;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialRoute;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.PathCheck;
+import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.dial.Way;
 import io.sealift.net.http.HttpTarget;
-import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.NetworkChecks;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
@@ -62,7 +62,7 @@ record LoginChecks(
         results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
       } catch (IOException e) {
         results.add(
-            e instanceof RestFailure refusal && refusal.is(Reason.OUT_OF_TIME)
+            e instanceof RestFailure refusal && refusal.is(RefusalReason.OUT_OF_TIME)
                 ? CheckResult.failed("clock", refusal.reason(), "timedatectl set-ntp true")
                 : CheckResult.failed(
                     "login",
@@ -71,7 +71,7 @@ record LoginChecks(
       }
     }
     boolean hasFailed = results.stream().anyMatch(CheckResult::hasFailed);
-    Checklist list = new Checklist();
+    CheckRunner list = new CheckRunner();
     followed.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
     sites.forEach(
         (region, ofRegion) ->
@@ -95,8 +95,8 @@ record LoginChecks(
 
   private List<CheckResult> api(HttpTarget server) {
     Dialer dialer = server.dialer();
-    Way way;
-    try (Dialed dialed =
+    DialRoute way;
+    try (DialedConnection dialed =
         server.trust().isPresent()
             ? dialer.openTls(server.trust().get(), TIMEOUT, TIMEOUT)
             : dialer.open(TIMEOUT)) {
@@ -118,7 +118,9 @@ record LoginChecks(
       return hasProxy
           ? List.of(NetworkChecks.refusedByProxy("the API", e))
           : NetworkChecks.explain(
-                  "the API", new PathCheck(dialer.endpoint(), PortKind.API, server.trust()), e)
+                  "the API",
+                  new NetworkPathProbe(dialer.endpoint(), PortKind.API, server.trust()),
+                  e)
               .stream()
               .map(LoginChecks::withRouter)
               .toList();
@@ -129,7 +131,10 @@ record LoginChecks(
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());
   }
 
-  /** Adds a hint about hairpin NAT to a failed port check, because this machine may be behind the head office's router. */
+  /**
+   * Adds a hint about hairpin NAT to a failed port check, because this machine may be behind the
+   * head office's router.
+   */
   private static CheckResult withRouter(CheckResult line) {
     return line.hasFailed() && line.check().equals("port")
         ? CheckResult.failed(
@@ -145,11 +150,11 @@ record LoginChecks(
       throws InterruptedException {
     HostApi.Greeting greeting;
     try {
-      greeting = Site.greet(region, agent, client);
+      greeting = SiteClient.greet(region, agent, client);
     } catch (IOException e) {
       return NetworkChecks.explain(
           "the control port of " + region,
-          new PathCheck(
+          new NetworkPathProbe(
               agent.endpoint(), PortKind.CONTROL, Optional.of(NetworkChecks.anyCertificate())),
           e);
     }
@@ -163,7 +168,9 @@ record LoginChecks(
         client.proxies());
   }
 
-  /** Reports an unreachable site as not checked. Most branches are behind NAT, which matters only for a machine that imports or reads there.
+  /**
+   * Reports an unreachable site as not checked. Most branches are behind NAT, which matters only
+   * for a machine that imports or reads there.
    */
   private static List<CheckResult> optional(List<CheckResult> lines) {
     boolean isReached =

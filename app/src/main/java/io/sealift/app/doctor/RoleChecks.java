@@ -3,7 +3,7 @@ package io.sealift.app.doctor;
 import io.sealift.agent.AgentChecks;
 import io.sealift.agent.RegionAgentConfig;
 import io.sealift.agent.RegionAgentSettings;
-import io.sealift.agent.diagnosis.AgentNotes;
+import io.sealift.agent.diagnosis.DiagnosticState;
 import io.sealift.app.broker.BrokerConfig;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
@@ -11,16 +11,16 @@ import io.sealift.app.layout.TrialLayout;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.model.RegionId;
-import io.sealift.net.dial.PathCheck;
+import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Urls;
-import io.sealift.operations.doctor.Checklist;
+import io.sealift.operations.doctor.CheckRunner;
 import io.sealift.operations.doctor.MachineChecks;
 import io.sealift.operations.doctor.NetworkChecks;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigValues;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -49,7 +49,7 @@ final class RoleChecks {
   private static final Pattern CLOCK_OFFSET =
       Pattern.compile("(?m)^" + MetricNames.AGENT_CLOCK_OFFSET + "\\S* (-?\\d\\S*)$");
 
-  private final Checklist list;
+  private final CheckRunner list;
   private final BugReport report;
   private final Map<String, String> environment;
 
@@ -59,7 +59,7 @@ final class RoleChecks {
   private boolean isTrial;
   private boolean isPackage;
 
-  RoleChecks(Checklist list, BugReport report, Map<String, String> environment) {
+  RoleChecks(CheckRunner list, BugReport report, Map<String, String> environment) {
     this.list = list;
     this.report = report;
     this.environment = environment;
@@ -70,7 +70,10 @@ final class RoleChecks {
     return isServerDown || isKafkaDown;
   }
 
-  /** Starts the checks of a trial's sites. They skip the ports, because a trial chooses its own, and the login check shows whether it runs. */
+  /**
+   * Starts the checks of a trial's sites. They skip the ports, because a trial chooses its own, and
+   * the login check shows whether it runs.
+   */
   void startInTrial(TrialLayout trial) throws IOException {
     isTrial = true;
     for (RegionId region : trial.regions()) {
@@ -82,7 +85,7 @@ final class RoleChecks {
     isPackage = layout.equals(MachineLayout.PACKAGE);
     for (Role role : Role.values()) {
       Path path = role.fileIn(layout.settings());
-Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(path);
+      Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(path);
       String source = file.map(Path::toString).orElse("the environment of " + role.service());
       try {
         Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
@@ -105,7 +108,7 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
           case AGENT -> agent(file, RegionAgentConfig.of(values));
         }
       } catch (AccessDeniedException e) {
-        list.add(Checklist.unfinished("settings", source, e));
+        list.add(CheckRunner.unfinished("settings", source, e));
         SystemTools.unit(role.service()).ifPresent(list::add);
       } catch (ConfigException e) {
         invalid(role, source, e.problems());
@@ -128,7 +131,7 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
             "service", role.service() + " with its disks, certificates and ports"));
   }
 
-  private boolean runs(LocalService service, Optional<String> failure) {
+  private boolean runs(LocalServiceCheck service, Optional<String> failure) {
     CheckResult result = service.check(failure);
     list.add(result);
     return !result.hasFailed();
@@ -147,11 +150,14 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
         });
   }
 
-  /** Probes the address that sites join at. A failure counts as not checked, because many routers lack hairpin NAT. */
+  /**
+   * Probes the address that sites join at. A failure counts as not checked, because many routers
+   * lack hairpin NAT.
+   */
   private static CheckResult publicAddress(URI url) throws IOException {
     Endpoint address = Urls.server(url);
     String text = "the address for sites, %s, ".formatted(address);
-    return new PathCheck(address, PortKind.API, Optional.of(NetworkChecks.anyCertificate()))
+    return new NetworkPathProbe(address, PortKind.API, Optional.of(NetworkChecks.anyCertificate()))
         .fault()
         .map(
             fault ->
@@ -174,10 +180,10 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
     isKafkaDown =
         !isTrial
             && !runs(
-                new LocalService(
+                new LocalServiceCheck(
                     Role.KAFKA,
                     file,
-                    LocalService.port(host, broker.port(), PortKind.KAFKA, true).toList()),
+                    LocalServiceCheck.port(host, broker.port(), PortKind.KAFKA, true).toList()),
                 Optional.empty());
   }
 
@@ -197,10 +203,10 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
     }
     isServerDown =
         !runs(
-            new LocalService(
+            new LocalServiceCheck(
                 Role.COORDINATOR,
                 file,
-                LocalService.port(settings.bindHost(), settings.port(), PortKind.API, hasTls)
+                LocalServiceCheck.port(settings.bindHost(), settings.port(), PortKind.API, hasTls)
                     .toList()),
             Optional.empty());
     list.startAll("port", "Kafka", () -> NetworkChecks.kafka(settings.kafka()));
@@ -213,7 +219,8 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
           "ready",
           "the coordinator",
           () ->
-              LocalService.get(settings.bindHost(), settings.port(), hasTls, SiteApi.READY.path())
+              LocalServiceCheck.get(
+                              settings.bindHost(), settings.port(), hasTls, SiteApi.READY.path())
                           .status()
                       == HttpURLConnection.HTTP_OK
                   ? CheckResult.ok("ready", "the coordinator takes requests")
@@ -224,25 +231,25 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
 
   private void agent(Optional<Path> file, RegionAgentSettings settings) {
     AgentChecks checks = new AgentChecks(settings);
-    checks.teach(report.redaction());
-    Optional<AgentNotes> notes = checks.notesFile().flatMap(AgentNotes::read);
+    checks.registerSecrets(report.redaction());
+    Optional<DiagnosticState> notes = checks.notesFile().flatMap(DiagnosticState::read);
     notes.ifPresent(own -> report.addNotes(settings.agentId(), own));
     checks.directories().forEach((directory, reserve) -> disk(Role.AGENT, directory, reserve));
     settings.kafka().clientCertificate().ifPresent(this::certificate);
     if (isTrial) {
       return;
     }
-    List<PathCheck> ports =
+    List<NetworkPathProbe> ports =
         Stream.concat(
-                LocalService.port(
+                LocalServiceCheck.port(
                     settings.bindHost(), settings.ports().control(), PortKind.CONTROL, true),
-                LocalService.port(
+                LocalServiceCheck.port(
                     settings.bindHost(), settings.ports().block(), PortKind.BLOCK, false))
             .toList();
     boolean runs =
         runs(
-            new LocalService(Role.AGENT, file, ports),
-            notes.flatMap(AgentNotes::failure).map(Quotation::text));
+            new LocalServiceCheck(Role.AGENT, file, ports),
+            notes.flatMap(DiagnosticState::failure).map(UntrustedText::text));
     if (runs && settings.ports().management() != 0) {
       boolean comparesClock = !isHeadOffice;
       list.startAll("ready", "the agent's management port", () -> ask(checks, comparesClock));
@@ -250,10 +257,10 @@ Optional<Path> file = Files.notExists(path) ? Optional.empty() : Optional.of(pat
       list.add(CheckResult.notChecked("ready", "the agent's store and keys"));
     }
     // The notes of a stopped agent may name certificates that have been replaced.
-    Optional<AgentNotes> current = runs ? notes : Optional.empty();
-var sources = current.map(AgentNotes::sources).orElse(List.of());
+    Optional<DiagnosticState> current = runs ? notes : Optional.empty();
+    var sources = current.map(DiagnosticState::sources).orElse(List.of());
     if (!isKafkaDown) {
-      checks.startOnNetwork(list, sources);
+      checks.startNetworkChecks(list, sources);
     }
     if (sources.isEmpty() && !isHeadOffice) {
       list.add(
@@ -267,8 +274,10 @@ var sources = current.map(AgentNotes::sources).orElse(List.of());
     String ready = page(checks.settings(), "/health/ready");
     List<CheckResult> results = new ArrayList<>();
     results.add(
-        checks.ready(
-            ready.equals("ready") ? Optional.empty() : Optional.of(ready.replaceFirst("^not ready: ", ""))));
+        checks.readiness(
+            ready.equals("ready")
+                ? Optional.empty()
+                : Optional.of(ready.replaceFirst("^not ready: ", ""))));
     Matcher offset = CLOCK_OFFSET.matcher(page(checks.settings(), "/metrics"));
     if (comparesClock && offset.find()) {
       results.add(
@@ -282,7 +291,7 @@ var sources = current.map(AgentNotes::sources).orElse(List.of());
       throws IOException, InterruptedException {
     var port = agent.management();
     return new String(
-            LocalService.get(
+            LocalServiceCheck.get(
                     port.bindHost(),
                     agent.ports().management(),
                     port.certificate().isPresent(),

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs system programs such as systemctl and journalctl. A missing program is no error, because the doctor runs
- * everywhere.
+ * Runs system programs such as systemctl and journalctl. A missing program is no error, because the
+ * doctor runs everywhere.
  */
 final class SystemTools {
   private static final int TIMEOUT_SECONDS = 10;
@@ -54,7 +54,9 @@ final class SystemTools {
     }
   }
 
-  /** Checks a systemd unit. Empty if systemd does not know the unit, or neither runs nor enables it. */
+  /**
+   * Checks a systemd unit. Empty if systemd does not know the unit, or neither runs nor enables it.
+   */
   static Optional<CheckResult> unit(String name) {
     Map<String, String> unit =
         ClusterFinder.read(
@@ -91,7 +93,9 @@ final class SystemTools {
               "fix this cause; the service then continues by itself"));
     }
     if (state.equals("inactive")) {
-      return "enabled".equals(unit.get("UnitFileState")) ? Optional.of(stopped(name)) : Optional.empty();
+      return "enabled".equals(unit.get("UnitFileState"))
+          ? Optional.of(stopped(name))
+          : Optional.empty();
     }
     // The journal also contains the faults of earlier starts, which may be fixed by now.
     String start = "INVOCATION_ID=" + unit.get("InvocationID");
@@ -119,7 +123,10 @@ final class SystemTools {
         .orElse("this user finds no cause in the journal");
   }
 
-  /** Checks that a service can write the directory. The test runs in the service's mount namespace, which keeps the mounts that it had at its start. */
+  /**
+   * Checks that a service can write the directory. The test runs in the service's mount namespace,
+   * which keeps the mounts that it had at its start.
+   */
   static CheckResult checkAsService(String unit, Path directory, CheckResult ifWritable) {
     if (!ActingUser.isSwitched() || !hasSystemd()) {
       return ifWritable;

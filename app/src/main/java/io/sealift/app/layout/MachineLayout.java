@@ -1,14 +1,14 @@
 package io.sealift.app.layout;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.ActingUser;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.security.authority.RoleCertificate;
 import java.io.IOException;
@@ -43,7 +43,10 @@ public record MachineLayout(Path settings, Path data) {
   /** Among the settings, the directory with the key ring's password. */
   private static final String KEY_RING = "key-ring";
 
-  /** Matches the path of the agent's certificate. No option moves that file, so its path shows the directory in which the site was set up. */
+  /**
+   * Matches the path of the agent's certificate. No option moves that file, so its path shows the
+   * directory in which the site was set up.
+   */
   private static final Pattern OWN_CERTIFICATE = Pattern.compile("(/.+)/tls/" + AGENT + "/[^/]+");
 
   /** Returns the layout that keeps settings and data in one directory. */
@@ -62,7 +65,7 @@ public record MachineLayout(Path settings, Path data) {
 
   /** The file of the S3 credentials. It exists if the set-up took them from its environment. */
   public Path s3Credentials() {
-    return settings.resolve(StoreChange.CREDENTIALS_FILE);
+    return settings.resolve(StoreSettingsChange.CREDENTIALS_FILE);
   }
 
   public RoleCertificate agentCertificate() {
@@ -82,13 +85,18 @@ public record MachineLayout(Path settings, Path data) {
     return services.isPresent() ? services.get().user().enter() : () -> {};
   }
 
-  /** Like {@link #actAsServices}, but first makes the service user the owner of files that an operator has copied in as root. */
+  /**
+   * Like {@link #actAsServices}, but first makes the service user the owner of files that an
+   * operator has copied in as root.
+   */
   public ActingUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
     if (services.isPresent()) {
-      Directories.list(certificates()).forEach(services.get()::giveAll);
-      services.get().giveAll(settings.resolve(KEY_RING));
-      Stream.of("keys", "coordinator", "kafka").map(data::resolve).forEach(services.get()::giveAll);
+      Directories.list(certificates()).forEach(services.get()::chownAll);
+      services.get().chownAll(settings.resolve(KEY_RING));
+      Stream.of("keys", "coordinator", "kafka")
+          .map(data::resolve)
+          .forEach(services.get()::chownAll);
     }
     return actAsServices();
   }
@@ -106,19 +114,22 @@ public record MachineLayout(Path settings, Path data) {
           Stream.concat(
                   Stream.of(settings.resolve(KEY_RING), data.resolve("audit")), ofRoles.stream())
               .toList()) {
-        boolean isExposed = services.isPresent() && RootPaths.flaw(directory).isPresent();
+        boolean isExposed =
+            services.isPresent() && RootPathChecks.whyUntrusted(directory).isPresent();
         try (ActingUser.Scope creator = isExposed ? services.get().user().enter() : () -> {}) {
           Directories.createMissingPublic(Directories.of(directory));
           Directories.createMissingPrivate(directory);
         }
         if (services.isPresent()) {
-          services.get().giveIfEmpty(directory);
+          services.get().chownIfEmpty(directory);
         }
       }
     }
   }
 
-  /** Creates the roles' certificate directories in the package's layout, where only root may do so. */
+  /**
+   * Creates the roles' certificate directories in the package's layout, where only root may do so.
+   */
   public void createCertificateDirectories(Collection<String> roles) throws IOException {
     if (isPackage()) {
       createDirectories(roles.stream().map(certificates()::resolve).toList());
@@ -136,12 +147,15 @@ public record MachineLayout(Path settings, Path data) {
       writeIfChanged(file, content);
       Optional<ServiceUser> services = serviceUser();
       if (services.isPresent()) {
-        services.get().letRead(file);
+        services.get().grantRead(file);
       }
     }
   }
 
-  /** Writes the file only if its text differs. So a trial on a full disk reaches Kafka's start, which explains what to do. */
+  /**
+   * Writes the file only if its text differs. So a trial on a full disk reaches Kafka's start,
+   * which explains what to do.
+   */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
   }
@@ -152,20 +166,26 @@ public record MachineLayout(Path settings, Path data) {
     }
   }
 
-  /** Checks the coordinator's data format, before a command changes any file. The roles check directories outside this layout themselves.
- * @throws IOException if this release cannot read the format; other errors are ignored
+  /**
+   * Checks the coordinator's data format, before a command changes any file. The roles check
+   * directories outside this layout themselves.
+   *
+   * @throws IOException if this release cannot read the format; other errors are ignored
    */
   public void requireCurrentFormat() throws IOException {
     try (ActingUser.Scope services = actAsServices()) {
-      JournalMark.open(new CoordinatorFiles(data.resolve("coordinator")).journalMark());
+      JournalHighWaterMark.open(new CoordinatorFiles(data.resolve("coordinator")).journalMark());
     } catch (IOException e) {
       DataFormat.rethrowRefusal(e);
     }
   }
 
-  /** Checks that the site is still in the directory where it was set up.
- * @throws CommandFailure with {@code REFUSED} if the directory was copied or moved */
-  public void requireAtHome() throws IOException, CommandFailure {
+  /**
+   * Checks that the site is still in the directory where it was set up.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the directory was copied or moved
+   */
+  public void requireNotMoved() throws IOException, CommandFailure {
     Path agent = Role.configuredIn(settings).get(Role.AGENT);
     if (agent == null) {
       return;
@@ -177,13 +197,16 @@ public record MachineLayout(Path settings, Path data) {
           "the settings in %s name the files of %s: move the directory back there"
               .formatted(settings, moved.get()));
     }
-    requireHome(text, "the settings in " + settings);
+    requireOwnPaths(text, "the settings in " + settings);
   }
 
-  /** Checks that the absolute paths in an agent's settings point into this layout.
- * @throws CommandFailure with {@code REFUSED} if they point to another directory
+  /**
+   * Checks that the absolute paths in an agent's settings point into this layout.
+   *
+   * @throws CommandFailure with {@code REFUSED} if they point to another directory
    */
-  public void requireHome(String agentSettings, String subject) throws IOException, CommandFailure {
+  public void requireOwnPaths(String agentSettings, String subject)
+      throws IOException, CommandFailure {
     Optional<Path> home = otherHome(agentSettings);
     if (home.isPresent()) {
       throw CommandFailure.refused(
@@ -193,24 +216,27 @@ public record MachineLayout(Path settings, Path data) {
                   home.get(),
                   home.get().equals(PACKAGE.settings())
                       ? "without --dir"
-                      : "with --dir " + ShellWord.quoted(home.get().toString())));
+                      : "with --dir " + ShellQuoting.quoted(home.get().toString())));
     }
   }
 
   /** Changes the paths in the settings of a site that was moved or copied here. */
-  public void followMove() throws IOException {
+  public void updatePathsAfterMove() throws IOException {
     Map<Role, Path> files = Role.configuredIn(settings);
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
       // The agent's file is the last one, so an interrupted change is repeated.
       for (Path file : files.values()) {
-        writeSettings(file, movedHere(agent, Files.readString(file)));
+        writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }
     }
   }
 
-  /** Rewrites the paths in {@code text} from the site's old directory, which {@code agentSettings} shows, to this one. */
-  public String movedHere(String agentSettings, String text) throws IOException {
+  /**
+   * Rewrites the paths in {@code text} from the site's old directory, which {@code agentSettings}
+   * shows, to this one.
+   */
+  public String rewritePaths(String agentSettings, String text) throws IOException {
     return otherHome(agentSettings)
         .map(
             home ->

@@ -90,9 +90,11 @@ public enum Role {
     };
   }
 
-  /** Reads and checks the role's settings. The environment wins over the file. 
- * @throws ConfigException with all missing or invalid settings
- */
+  /**
+   * Reads and checks the role's settings. The environment wins over the file.
+   *
+   * @throws ConfigException with all missing or invalid settings
+   */
   public ConfigValues settings(Optional<Path> file, Map<String, String> environment)
       throws ConfigException {
     return switch (this) {

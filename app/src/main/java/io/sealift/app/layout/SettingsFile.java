@@ -145,7 +145,7 @@ public final class SettingsFile {
    */
   Optional<Path> backupDirectory() throws IOException {
     String path = get(CoordinatorSettings.BACKUP_DIRECTORY.name());
-return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
+    return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
   }
 
   /** The names of the settings of the ports that the role listens on. */
@@ -156,8 +156,11 @@ return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
         .toList();
   }
 
-  /** Checks that the ports of a new role are free.
- * @throws CommandFailure with {@code REFUSED} if a port is in use */
+  /**
+   * Checks that the ports of a new role are free.
+   *
+   * @throws CommandFailure with {@code REFUSED} if a port is in use
+   */
   public void requireFreePorts() throws IOException, CommandFailure {
     List<String> problems = new ArrayList<>();
     for (String name : ports()) {
@@ -171,8 +174,11 @@ return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
     }
   }
 
-  /** Checks the settings against the systemd sandbox of the package's services.
- * @throws CommandFailure with {@code USAGE} for a hidden directory or a port below 1024 */
+  /**
+   * Checks the settings against the systemd sandbox of the package's services.
+   *
+   * @throws CommandFailure with {@code USAGE} for a hidden directory or a port below 1024
+   */
   public void requireAllowed() throws IOException, CommandFailure {
     if (!layout.isPackage()) {
       return;
@@ -188,9 +194,11 @@ return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
     }
   }
 
-  /** Refuses paths that the sandbox of the package's services hides. 
- * @throws CommandFailure with {@code USAGE} for a path in a home or temporary directory
- */
+  /**
+   * Refuses paths that the sandbox of the package's services hides.
+   *
+   * @throws CommandFailure with {@code USAGE} for a path in a home or temporary directory
+   */
   public void requireVisible(Collection<Path> paths) throws CommandFailure {
     for (Path path : paths) {
       if (layout.isPackage()
@@ -211,8 +219,11 @@ return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
     }
   }
 
-  /** Reads the saved file as its role does, with the overrides in {@code replaced}.
- * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid */
+  /**
+   * Reads the saved file as its role does, with the overrides in {@code replaced}.
+   *
+   * @throws CommandFailure with {@code USAGE} if a setting is missing or invalid
+   */
   public ConfigValues read(Map<String, String> replaced) throws CommandFailure {
     Map<String, String> environment = new HashMap<>();
     replaced.forEach((name, value) -> environment.put(ConfigKey.variable(name), value));

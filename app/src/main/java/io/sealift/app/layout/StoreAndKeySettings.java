@@ -3,7 +3,7 @@ package io.sealift.app.layout;
 import io.sealift.agent.KeyConfig;
 import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.kms.vault.VaultKey;
 import io.sealift.agent.store.StoreException;
@@ -45,8 +45,11 @@ public final class StoreAndKeySettings {
 
   private final ConfigValues values;
 
-  /** Parses settings by name.
- * @throws ConfigException if a setting is unknown, invalid, or conflicts with another */
+  /**
+   * Parses settings by name.
+   *
+   * @throws ConfigException if a setting is unknown, invalid, or conflicts with another
+   */
   public StoreAndKeySettings(Map<String, String> texts) throws ConfigException {
     Map<String, String> variables = new HashMap<>();
     for (Map.Entry<String, String> text : texts.entrySet()) {
@@ -119,7 +122,8 @@ public final class StoreAndKeySettings {
         location.check(AgentId.of(region, 1));
         StoreMarker.requireEmptyOrOf(location, region);
         Optional<String> reason =
-            KeyRingPlace.whyNotShared(location.sharedFiles().isPresent(), keys.vault().isPresent());
+            KeyRingLocation.whyNotShared(
+                location.sharedFiles().isPresent(), keys.vault().isPresent());
         if (agents > 1 && reason.isPresent()) {
           throw new IOException(
               "region %s can have only one agent: %s".formatted(region, reason.get()));
@@ -139,8 +143,11 @@ public final class StoreAndKeySettings {
     }
   }
 
-  /** Checks that a change of the bucket settings does not leave the region's store behind.
- * @throws IOException if the new location does not contain the store of the old one */
+  /**
+   * Checks that a change of the bucket settings does not leave the region's store behind.
+   *
+   * @throws IOException if the new location does not contain the store of the old one
+   */
   public void requireStoreOf(StoreAndKeySettings old, Path oldDirectory, Path directory)
       throws IOException {
     if (bucket().equals(old.bucket())) {

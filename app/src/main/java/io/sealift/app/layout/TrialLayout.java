@@ -65,9 +65,11 @@ public record TrialLayout(Path root) {
         .anyMatch(Files::exists);
   }
 
-  /** The region whose site has the coordinator. 
- * @throws IOException if several sites have a coordinator
- */
+  /**
+   * The region whose site has the coordinator.
+   *
+   * @throws IOException if several sites have a coordinator
+   */
   public Optional<RegionId> server() throws IOException {
     List<RegionId> servers = new ArrayList<>();
     for (RegionId region : regions()) {
@@ -83,8 +85,11 @@ public record TrialLayout(Path root) {
     return servers.stream().findFirst();
   }
 
-  /** Checks the data format of each site.
- * @throws IOException if this release cannot read a site's format */
+  /**
+   * Checks the data format of each site.
+   *
+   * @throws IOException if this release cannot read a site's format
+   */
   public void requireCurrentFormat() throws IOException {
     for (Path site : directories()) {
       MachineLayout.in(site).requireCurrentFormat();

@@ -6,11 +6,11 @@ import io.sealift.app.broker.KafkaOptions;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.app.restore.part.Part;
-import io.sealift.app.run.KeyRingPart;
-import io.sealift.blocks.transfer.NativeCode;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.run.KeyRingRestorer;
+import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -32,12 +32,13 @@ import java.util.stream.Collectors;
 /**
  * The roles that run on this machine.
  *
- * @param sites the package's site, the site in a directory, or the sites of a trial. Their settings locate the other parts, so they are restored first
+ * @param sites the package's site, the site in a directory, or the sites of a trial. Their settings
+ *     locate the other parts, so they are restored first
  * @param files the configuration files that the user has named. Without sites and files, the
  *     environment has the settings, as in a container
  */
 record Installation(
-    List<SettingsPart> sites,
+    List<SettingsRestorer> sites,
     Optional<TrialLayout> trial,
     List<Path> files,
     Map<String, String> environment,
@@ -45,8 +46,8 @@ record Installation(
   /** Describes a trial cluster. Its roles ignore environment variables. */
   static Installation ofTrial(
       TrialLayout trial, Collection<RegionId> regions, KafkaOptions options) {
-    List<SettingsPart> sites =
-        regions.stream().map(region -> SettingsPart.of(trial, region)).toList();
+    List<SettingsRestorer> sites =
+        regions.stream().map(region -> SettingsRestorer.of(trial, region)).toList();
     return new Installation(sites, Optional.of(trial), List.of(), Map.of(), options);
   }
 
@@ -61,14 +62,14 @@ record Installation(
     if (!isPackage()) {
       return () -> {};
     }
-    NativeCode.load();
+    NativeLibraries.load();
     EmbeddedKafka.loadNativeCode();
     return MachineLayout.PACKAGE.handOverToServices();
   }
 
   /** Returns the parts besides the sites' settings. */
-  List<Part> parts() throws IOException, CommandFailure {
-    List<Part> parts = new ArrayList<>();
+  List<PartRestorer> parts() throws IOException, CommandFailure {
+    List<PartRestorer> parts = new ArrayList<>();
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (coordinator.isPresent()) {
       parts.add(journal(coordinator.get()));
@@ -78,10 +79,10 @@ record Installation(
           .authority()
           .map(AuthoritySettings::directory)
           .filter(directory -> !saved.contains(directory))
-          .ifPresent(directory -> parts.add(new AuthorityPart(directory)));
+          .ifPresent(directory -> parts.add(new AuthorityRestorer(directory)));
     }
     for (Optional<Path> file : sources(Role.AGENT)) {
-      Part ring = keyRing(file);
+      PartRestorer ring = keyRing(file);
       if (!parts.contains(ring)) {
         parts.add(ring);
       }
@@ -89,11 +90,11 @@ record Installation(
     return parts;
   }
 
-  private Part journal(CoordinatorSettings coordinator) throws IOException, CommandFailure {
-    return new JournalPart(
+  private PartRestorer journal(CoordinatorSettings coordinator) throws IOException, CommandFailure {
+    return new JournalRestorer(
         new CoordinatorFiles(coordinator.dataDirectory()),
         (short) coordinator.replicationFactor(),
-        new JournalKafka(
+        new RestoreKafkaConnector(
             coordinator.kafka(), read(Role.KAFKA).map(BrokerConfig::of), trial, options));
   }
 
@@ -116,7 +117,7 @@ record Installation(
     }
     List<Optional<Path>> found = new ArrayList<>();
     List<Path> all = new ArrayList<>(files);
-    for (SettingsPart site : sites) {
+    for (SettingsRestorer site : sites) {
       all.addAll(Role.configuredIn(site.directory()).values());
     }
     for (Path file : all) {
@@ -131,9 +132,9 @@ record Installation(
     return read(Role.COORDINATOR).map(CoordinatorSettings::of);
   }
 
-  private Part keyRing(Optional<Path> file) throws CommandFailure {
+  private PartRestorer keyRing(Optional<Path> file) throws CommandFailure {
     try {
-      return KeyRingPart.ofAgent(file, environment);
+      return KeyRingRestorer.ofAgent(file, environment);
     } catch (ConfigException e) {
       throw Role.invalid(file, e);
     }
@@ -147,7 +148,7 @@ record Installation(
    */
   List<String> nextSteps(String program, boolean confirm) throws IOException, CommandFailure {
     String directory =
-        trial.map(own -> " --dir " + ShellWord.quoted(own.root().toString())).orElse("");
+        trial.map(own -> " --dir " + ShellQuoting.quoted(own.root().toString())).orElse("");
     List<String> steps = new ArrayList<>();
     if (trial.isPresent()) {
       steps.add(program + " up" + directory);
@@ -167,7 +168,7 @@ record Installation(
     Optional<CoordinatorSettings> coordinator = coordinator();
     if (confirm && coordinator.isPresent()) {
       String key =
-          ShellWord.quoted(
+          ShellQuoting.quoted(
               new CoordinatorFiles(coordinator.get().dataDirectory()).administrator().toString());
       if (trial.isEmpty()) {
         steps.add("%s login %s <%s".formatted(program, loginArguments(coordinator.get()), key));
@@ -189,10 +190,10 @@ record Installation(
         coordinator
             .authority()
             .flatMap(AuthoritySettings::joinUrl)
-            .map(ShellWord::quoted)
+            .map(ShellQuoting::quoted)
             .orElse(
                 "%s://HOST:%d"
                     .formatted(authorities.isPresent() ? "https" : "http", coordinator.port()));
-    return url + authorities.map(file -> " --ca " + ShellWord.quoted(file)).orElse("");
+    return url + authorities.map(file -> " --ca " + ShellQuoting.quoted(file)).orElse("");
   }
 }

@@ -1,25 +1,25 @@
 package io.sealift.app.restore;
 
 import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.SavedFiles;
-import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.layout.TrialLayout;
 import io.sealift.app.restore.part.OpenedBackup;
-import io.sealift.app.restore.part.Part;
-import io.sealift.app.restore.part.Report;
-import io.sealift.app.restore.part.RestoreRun;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.app.restore.part.RestoreReport;
 import io.sealift.app.setup.HostOptions;
 import io.sealift.app.setup.ServerSetup;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.RecoveryKeyOption;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.GracefulStop;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupDirectory;
@@ -56,7 +56,7 @@ public final class RestoreCommand extends Subcommand {
       description =
           "A backup of the head office; for a directory, its newest one. Each branch has them in"
               + " /var/lib/sealift/keys/backups.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private Path source = Path.of("");
 
   @Mixin private RecoveryKeyOption recoveryKey = new RecoveryKeyOption();
@@ -79,23 +79,25 @@ public final class RestoreCommand extends Subcommand {
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
     host = host == null ? null : HostOptions.ofServer(host, printout::line);
-    Report report = new Report(printout, err());
+    RestoreReport report = new RestoreReport(printout, err());
     RecoveryKey key = recoveryKey.require(input());
     OpenedBackup backup = OpenedBackup.of(file(), key);
     report.unchanged(
         "backup",
         "the head office made it at %s (%s)"
             .formatted(
-                ReadableTime.withSeconds(backup.at()), Amounts.age(backup.at(), Instant.now())));
-    RestoreRun run = new RestoreRun(backup, replaceJournal, Instant.now(), report);
-    Installation found = options.installation(environment(), backup.has(SavedFiles.SETTINGS));
+                ReadableTime.withSeconds(backup.at()),
+                QuantityFormat.age(backup.at(), Instant.now())));
+    RestoreContext run = new RestoreContext(backup, replaceJournal, Instant.now(), report);
+    Installation found =
+        options.installation(environment(), backup.has(BackedUpSiteFiles.SETTINGS));
     try (GracefulStop stop = GracefulStop.ofThisThread();
         ActingUser.Scope services = found.actAsServices()) {
       Installation installation = withSettings(found, run);
       if (host != null) {
         move(installation, host);
       }
-      for (Part part : installation.parts()) {
+      for (PartRestorer part : installation.parts()) {
         report.attempt(part.name(), () -> part.restore(run));
       }
       boolean hasSteps = report.needsConfirmation() || (!report.hasFailed() && report.hasChanged());
@@ -111,7 +113,7 @@ public final class RestoreCommand extends Subcommand {
   private void move(Installation installation, String host)
       throws IOException, InterruptedException, CommandFailure {
     Optional<MachineLayout> site =
-        installation.sites().stream().map(SettingsPart::layout).findFirst();
+        installation.sites().stream().map(SettingsRestorer::layout).findFirst();
     if (installation.trial().isPresent()
         || site.isEmpty()
         || !Role.configuredIn(site.get().settings()).keySet().containsAll(Set.of(Role.values()))) {
@@ -124,13 +126,13 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /** Finds this machine's roles. On a new machine, only the backup knows them. */
-  private Installation withSettings(Installation found, RestoreRun run)
+  private Installation withSettings(Installation found, RestoreContext run)
       throws IOException, InterruptedException, CommandFailure {
     Installation installation = found;
     if (installation.trial().isPresent()) {
       installation = withSavedSites(installation.trial().get(), installation.options(), run);
     }
-    for (SettingsPart site : installation.sites()) {
+    for (SettingsRestorer site : installation.sites()) {
       if (run.chosen().has(site.name())) {
         site.restore(run);
       } else if (Role.configuredIn(site.directory()).isEmpty()) {
@@ -151,30 +153,32 @@ public final class RestoreCommand extends Subcommand {
    * Adds the sites whose directories a trial has lost. The backup names them, so a region that was
    * removed before does not come back.
    */
-  private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreRun run)
+  private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreContext run)
       throws IOException, CommandFailure {
     Set<RegionId> regions = new TreeSet<>(trial.regions());
     run.chosen().parts().parts().keySet().stream()
-        .filter(part -> part.startsWith(SavedFiles.OF_TRIAL))
-        .forEach(part -> regions.add(new RegionId(part.substring(SavedFiles.OF_TRIAL.length()))));
+        .filter(part -> part.startsWith(BackedUpSiteFiles.OF_TRIAL))
+        .forEach(
+            part -> regions.add(new RegionId(part.substring(BackedUpSiteFiles.OF_TRIAL.length()))));
     if (trial.server().isPresent() && !trial.regions().containsAll(regions)) {
       requireSameCluster(trial, regions, run);
     } else if (!regions.isEmpty() && trial.server().isEmpty()) {
-      TrialAccess access = new TrialAccess(trial);
+      TrialDirectoryGuard access = new TrialDirectoryGuard(trial);
       access.makePrivate();
       Directories.createMissingPrivate(trial.sites());
-      access.mark(environment()).ifPresent(line -> CommandFailures.print(err(), line));
+      access.mark(environment()).ifPresent(line -> CommandErrorHandler.print(err(), line));
     }
     return Installation.ofTrial(trial, regions, kafka);
   }
 
   /** Sites of another cluster would not work in this trial, and a second server would stop it. */
-  private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreRun run)
+  private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreContext run)
       throws IOException, CommandFailure {
-    SavedCertificates own =
-        new SavedCertificates(trial.site(trial.server().orElseThrow()).certificates());
+    CertificateRestorer own =
+        new CertificateRestorer(trial.site(trial.server().orElseThrow()).certificates());
     for (RegionId region : regions) {
-      if (own.hasOtherAuthority(run.chosen().part(SavedFiles.OF_TRIAL + region), run.now())) {
+      if (own.hasOtherAuthority(
+          run.chosen().part(BackedUpSiteFiles.OF_TRIAL + region), run.now())) {
         throw CommandFailure.refused(
             "the backup is of another cluster than the one in %s: name a new directory with --dir"
                 .formatted(trial.root()));

@@ -1,16 +1,16 @@
 package io.sealift.app.restore;
 
 import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.SavedFiles;
-import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code restore} that say how Sealift runs on this machine. */
-final class RestoreOptions implements ProgramName.SiteOption {
+final class RestoreOptions implements CommandHints.SiteOption {
 
   @Option(
       names = "--dir",
@@ -59,7 +59,7 @@ final class RestoreOptions implements ProgramName.SiteOption {
         Optional.ofNullable(directory).or(() -> ClusterFinder.namedDirectory(environment));
     if (named.isPresent() && configs.isEmpty()) {
       Path root = named.get();
-      RootPaths.requireSafeLocation(root);
+      RootPathChecks.requireSafeLocation(root);
       isSite =
           !Role.configuredIn(root).isEmpty()
               || (hasSiteBackup && !new TrialLayout(root).hasSites());
@@ -75,7 +75,7 @@ final class RestoreOptions implements ProgramName.SiteOption {
     if (hasSiteBackup || (isInstalled && !isHere)) {
       return site(MachineLayout.PACKAGE, environment);
     }
-    new TrialAccess(new TrialLayout(TrialLayout.DEFAULT)).requireMarkedOrNew(environment);
+    new TrialDirectoryGuard(new TrialLayout(TrialLayout.DEFAULT)).requireMarkedOrNew(environment);
     return trial(TrialLayout.DEFAULT);
   }
 
@@ -87,9 +87,9 @@ final class RestoreOptions implements ProgramName.SiteOption {
   private Installation site(MachineLayout layout, Map<String, String> environment)
       throws IOException, CommandFailure {
     layout.requireCurrentFormat();
-    SettingsPart settings = new SettingsPart(layout, SavedFiles.SETTINGS);
+    SettingsRestorer settings = new SettingsRestorer(layout, BackedUpSiteFiles.SETTINGS);
     if (!layout.isPackage()) {
-      layout.requireAtHome();
+      layout.requireNotMoved();
     }
     return new Installation(List.of(settings), Optional.empty(), List.of(), environment, kafka);
   }
@@ -98,7 +98,7 @@ final class RestoreOptions implements ProgramName.SiteOption {
     TrialLayout trial = new TrialLayout(root);
     trial.requireCurrentFormat();
     for (RegionId region : trial.regions()) {
-      trial.site(region).followMove();
+      trial.site(region).updatePathsAfterMove();
     }
     return Installation.ofTrial(trial, trial.regions(), kafka);
   }

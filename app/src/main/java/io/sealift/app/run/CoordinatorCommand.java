@@ -1,7 +1,7 @@
 package io.sealift.app.run;
 
+import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.SavedFiles;
 import io.sealift.cli.terminal.Systemd;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.Coordinator;
@@ -25,7 +25,7 @@ public final class CoordinatorCommand extends RoleCommand {
   }
 
   @Override
-  Started start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
+  RunningRole start(ConfigValues values) throws IOException, InterruptedException, CommandFailure {
     CoordinatorSettings settings = CoordinatorSettings.of(values);
     try {
       Coordinator coordinator =
@@ -33,9 +33,9 @@ public final class CoordinatorCommand extends RoleCommand {
               settings,
               new Telemetry(),
               reason -> Systemd.status("waiting: " + reason),
-              SavedFiles.of(settings, config()));
+              BackedUpSiteFiles.of(settings, config()));
       Systemd.ready("running");
-      return new Started(
+      return new RunningRole(
           coordinator,
           new CompletableFuture<>(),
           Map.of("port", coordinator.port(), "metricsPort", coordinator.metricsPort()),

@@ -26,10 +26,10 @@ public final class KafkaCommand extends RoleCommand {
   }
 
   @Override
-  Started start(ConfigValues values) throws CommandFailure {
+  RunningRole start(ConfigValues values) throws CommandFailure {
     EmbeddedKafka kafka = startBroker(values);
     Systemd.ready("running");
-    return new Started(
+    return new RunningRole(
         kafka,
         new CompletableFuture<>(),
         Map.of("kafka", kafka.bootstrapServers()),

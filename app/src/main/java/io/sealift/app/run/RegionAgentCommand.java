@@ -28,13 +28,14 @@ public final class RegionAgentCommand extends RoleCommand {
   }
 
   @Override
-  Started start(ConfigValues values) throws InterruptedException, CommandFailure {
+  RunningRole start(ConfigValues values) throws InterruptedException, CommandFailure {
     RegionAgentSettings settings = RegionAgentConfig.of(values);
     try {
       RegionAgent agent =
-          RegionAgent.startAlone(settings, new Telemetry(), Systemd::status, Systemd::ready);
+          RegionAgent.startAllowingOffline(
+              settings, new Telemetry(), Systemd::status, Systemd::ready);
       String management = agent.managementEndpoint().toString();
-      return new Started(
+      return new RunningRole(
           agent,
           agent.failure(),
           Map.of("management", management),

@@ -35,13 +35,15 @@ abstract class RoleCommand extends Subcommand {
    *
    * @param failure completes with one line when the role cannot continue
    */
-  record Started(
+  record RunningRole(
       AutoCloseable role, CompletionStage<String> failure, Map<String, ?> result, String line) {}
 
-  /** Starts the role, and reports its state to systemd. Returns when it is ready. 
- * @throws CommandFailure if the role cannot start; it carries the message and the exit code
- */
-  abstract Started start(ConfigValues values)
+  /**
+   * Starts the role, and reports its state to systemd. Returns when it is ready.
+   *
+   * @throws CommandFailure if the role cannot start; it carries the message and the exit code
+   */
+  abstract RunningRole start(ConfigValues values)
       throws IOException, InterruptedException, CommandFailure;
 
   @Override
@@ -54,12 +56,12 @@ abstract class RoleCommand extends Subcommand {
     }
     System.setProperty(
         "sealift.log.format", values.get(LogFormat.SETTING).name().toLowerCase(Locale.ROOT));
-    Foreground.prepare("logback-role.xml");
-    Started started = start(values);
+    ForegroundRunner.prepare("logback-role.xml");
+    RunningRole started = start(values);
     printout.result(Map.of("ready", true), new TreeMap<>(started.result()));
     printout.line(started.line());
 
-    Foreground.run(started.role(), started.failure(), err());
+    ForegroundRunner.run(started.role(), started.failure(), err());
   }
 
   final Optional<Path> config() {

@@ -48,9 +48,11 @@ public final class HostOptions {
     return hosts;
   }
 
-  /** Checks a host of the named role, and returns it in the form that certificates have. 
- * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
- */
+  /**
+   * Checks a host of the named role, and returns it in the form that certificates have.
+   *
+   * @throws CommandFailure with {@code USAGE} if the text is neither a host name nor an address
+   */
   public static String host(String text, String name) throws CommandFailure {
     String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
     if (NAME.matcher(host).matches() || ADDRESS.matcher(host).matches()) {
@@ -67,9 +69,11 @@ public final class HostOptions {
     throw notAHost(host, name);
   }
 
-  /** Checks the host of a server. Its own roles work without the name, so DNS may follow later. 
- * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
- */
+  /**
+   * Checks the host of a server. Its own roles work without the name, so DNS may follow later.
+   *
+   * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
+   */
   public static String ofServer(String text, Consumer<String> notes) throws CommandFailure {
     String host = host(text, "this machine");
     InetSocketAddress found = new InetSocketAddress(host, 0);

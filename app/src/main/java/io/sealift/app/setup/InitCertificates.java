@@ -1,6 +1,6 @@
 package io.sealift.app.setup;
 
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -9,7 +9,7 @@ import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.RoleCertificate;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,8 +97,8 @@ public final class InitCertificates extends Subcommand {
 
   @Override
   protected void run() throws IOException, CommandFailure {
-    Counts.requireUpTo(MAX_BROKERS, "--brokers", brokers);
-    Counts.requireUpTo(MAX_DAYS, "--days", days);
+    CountOptions.requireUpTo(MAX_BROKERS, "--brokers", brokers);
+    CountOptions.requireUpTo(MAX_DAYS, "--days", days);
     if (Files.isDirectory(directory.resolve("agent"))
         && (forget || rotate.contains(CertificateDirectory.AUTHORITY))) {
       throw CommandFailure.refused(directory + " is from server init")
@@ -127,7 +127,7 @@ public final class InitCertificates extends Subcommand {
       names.add(Principals.broker(number));
     }
     names.add(Principals.COORDINATOR);
-    for (RegionId region : RegionOption.parse("--regions", regions)) {
+    for (RegionId region : RegionNameParser.parse("--regions", regions)) {
       names.add(Principals.agent(region));
     }
     names.addAll(List.of(Principals.PRODUCER, Principals.MONITOR, Principals.ADMIN));
@@ -183,7 +183,7 @@ public final class InitCertificates extends Subcommand {
       if (role.expiresAt().isBefore(now)) {
         problems.add(
             "%s: its certificate %s; --rotate %s replaces it"
-                .formatted(name, Expiry.words(role.expiresAt(), now), name));
+                .formatted(name, CertificateExpiry.describe(role.expiresAt(), now), name));
       }
       if (!isTrusted(certificates, role)) {
         problems.add(

@@ -1,7 +1,7 @@
 package io.sealift.app.setup;
 
 import io.sealift.app.broker.KafkaOptions;
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -59,9 +59,9 @@ public final class InitKafka extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    Counts.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
-    List<RegionId> kept = RegionOption.parse("--regions", regions);
-    List<RegionId> deletedRegions = RegionOption.parse("--remove", removed);
+    CountOptions.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
+    List<RegionId> kept = RegionNameParser.parse("--regions", regions);
+    List<RegionId> deletedRegions = RegionNameParser.parse("--remove", removed);
     if (kept.isEmpty() && deletedRegions.isEmpty()) {
       throw CommandFailure.usage("give --regions, --remove or both");
     }

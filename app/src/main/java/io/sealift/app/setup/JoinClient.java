@@ -1,7 +1,7 @@
 package io.sealift.app.setup;
 
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiPath;
+import io.sealift.client.ApiConnectionDiagnosis;
 import io.sealift.client.PinnedCluster;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.BackupContents;
@@ -15,7 +15,7 @@ import io.sealift.protocol.api.SiteApi.JoinStatusJson;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.tls.CertificateProblem;
-import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -61,7 +61,7 @@ record JoinClient(
           key,
           Optional.empty());
     } catch (IOException e) {
-      ApiPath.requireGood(url, environment, e);
+      ApiConnectionDiagnosis.requireNoFault(url, environment, e);
       throw explained(url, e);
     }
   }
@@ -73,7 +73,7 @@ record JoinClient(
       URI url, List<X509Certificate> trusted, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      return ApiClient.anonymous(url, Optional.of(new ClusterSockets(trusted)), Duration.ZERO)
+      return ApiClient.anonymous(url, Optional.of(new ClusterSocketFactory(trusted)), Duration.ZERO)
           .withProxyOf(environment)
           .call(SiteApi.GET_AUTHORITY);
     } catch (IOException e) {
@@ -83,7 +83,7 @@ record JoinClient(
                 .formatted(url),
             e);
       }
-      ApiPath.requireGood(url, environment, e);
+      ApiConnectionDiagnosis.requireNoFault(url, environment, e);
       throw explained(url, e);
     }
   }

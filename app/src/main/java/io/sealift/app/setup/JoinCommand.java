@@ -3,8 +3,8 @@ package io.sealift.app.setup;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
-import io.sealift.app.layout.SystemServices;
-import io.sealift.app.run.KeyRingPart;
+import io.sealift.app.layout.SystemdServices;
+import io.sealift.app.run.KeyRingRestorer;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.region.LinkTable;
 import io.sealift.client.ClientSettings;
@@ -14,17 +14,17 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerFormatPrefix;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
 import io.sealift.runtime.privilege.ActingUser;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.security.signature.AccessKey;
@@ -108,7 +108,7 @@ public final class JoinCommand extends Subcommand {
       Optional<List<String>> start,
       Optional<String> context) {}
 
-  private record Saved(JoinedLogin login, ClientSettings settings, AccountId account) {}
+  private record Saved(SiteLoginStore login, ClientSettings settings, AccountId account) {}
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
@@ -145,12 +145,12 @@ public final class JoinCommand extends Subcommand {
     SiteApi.AuthorityJson cluster = JoinClient.clusterAt(server, trusted, environment());
     agent.set(SettingsFile.KAFKA, cluster.kafka());
     String address = address(agent, server);
-    RecoveryPin.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
+    RecoveryKeyPinning.of(agent, cluster.recoveryKeys(), force).checked().save(printout);
     String region = agent.get(SettingsFile.REGION);
-    SystemServices services = new SystemServices(layout);
+    SystemdServices services = new SystemdServices(layout);
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
       if (SavedContexts.directory(environment()).filter(Files::exists).isPresent()) {
-        JoinedLogin.of(environment(), layout, region, printout::line).move(server);
+        SiteLoginStore.of(environment(), layout, region, printout::line).move(server);
       }
       agent.save();
       if (services.canStart()) {
@@ -178,7 +178,7 @@ public final class JoinCommand extends Subcommand {
   private String address(SettingsFile agent, URI server) throws IOException {
     String own;
     try {
-      own = KafkaRoute.ownAddress(agent.get(SettingsFile.KAFKA));
+      own = KafkaReachability.ownAddress(agent.get(SettingsFile.KAFKA));
     } catch (IOException e) {
       if (new Proxies(environment()).proxyFor(server).isEmpty()) {
         throw e;
@@ -197,7 +197,7 @@ public final class JoinCommand extends Subcommand {
         tokenText.equals("-")
             ? new String(readInput(MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
             : tokenText;
-    Optional<NewerReleaseException> newer = LaterPrefix.of(text.strip(), "sl1.");
+    Optional<NewerReleaseException> newer = NewerFormatPrefix.of(text.strip(), "sl1.");
     if (newer.isPresent()) {
       throw UpgradeNeededException.toRead("the token", newer.get());
     }
@@ -220,7 +220,7 @@ public final class JoinCommand extends Subcommand {
           "--certificate-only: restores no key ring; use a line that was made without"
               + " --recovery-key");
     }
-    SiteKey key = SiteKey.of(new RoleCertificate(directory), token);
+    JoinKeyPair key = JoinKeyPair.of(new RoleCertificate(directory), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     key.certify(client);
@@ -235,22 +235,22 @@ public final class JoinCommand extends Subcommand {
     options.given().applyTo(List.of(agent));
     setHost(agent);
     StoreSetup store = StoreSetup.of(layout, agent, options.given(), environment());
-    SiteKey key = SiteKey.of(layout.agentCertificate(), token);
+    JoinKeyPair key = JoinKeyPair.of(layout.agentCertificate(), token);
     JoinClient client = JoinClient.connect(server, token, key.key(), environment());
     JoinStatusJson status = client.status();
     requireSameCluster(layout, agent, status.region().value(), client.authorities());
     configure(agent, status, token);
     String address = address(agent, server);
     agent.requireFreePorts();
-    RecoveryPin pin = RecoveryPin.of(agent, client.recoveryKeys(), force).checked();
+    RecoveryKeyPinning pin = RecoveryKeyPinning.of(agent, client.recoveryKeys(), force).checked();
     List<String> lost =
-        store.check(1, new RegionFit(agent, status, force, lineKey.isPresent())::lostParts);
-    Optional<JoinedLogin> login = Optional.empty();
+        store.check(1, new JoinPreconditions(agent, status, force, lineKey.isPresent())::lostParts);
+    Optional<SiteLoginStore> login = Optional.empty();
     if (status.imagesOf().isPresent()) {
       try (ActingUser.Scope root = ActingUser.enterRoot()) {
         login =
             Optional.of(
-                JoinedLogin.of(environment(), layout, status.region().value(), printout::line));
+                SiteLoginStore.of(environment(), layout, status.region().value(), printout::line));
         client = client.asking(login.get().prepare(token));
       }
     }
@@ -267,7 +267,7 @@ public final class JoinCommand extends Subcommand {
             : Optional.empty();
     store.save(printout::line);
     if (lineKey.isPresent()) {
-      KeyRingPart.of(
+      KeyRingRestorer.of(
               status.region(),
               store.settings(),
               Path.of(agent.get(SettingsFile.KEY_RING)),
@@ -277,11 +277,12 @@ public final class JoinCommand extends Subcommand {
     pin.save(printout);
     agent.save();
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
-      finish(new SystemServices(layout), agent, address, client, lost, saved);
+      finish(new SystemdServices(layout), agent, address, client, lost, saved);
     }
   }
 
-  private Optional<Saved> save(JoinedLogin login, URI server, JoinClient client, AccountId account)
+  private Optional<Saved> save(
+      SiteLoginStore login, URI server, JoinClient client, AccountId account)
       throws IOException, InterruptedException, CommandFailure {
     Optional<String> id = client.accessKeyId();
     if (id.isEmpty()) {
@@ -325,7 +326,7 @@ public final class JoinCommand extends Subcommand {
   }
 
   private void finish(
-      SystemServices services,
+      SystemdServices services,
       SettingsFile agent,
       String address,
       JoinClient client,
@@ -361,7 +362,7 @@ public final class JoinCommand extends Subcommand {
     }
     Optional<String> context = Optional.empty();
     if (saved.isPresent()) {
-      JoinedLogin login = saved.get().login();
+      SiteLoginStore login = saved.get().login();
       if (runs) {
         login.awaitSite(saved.get().settings());
       }
@@ -373,7 +374,7 @@ public final class JoinCommand extends Subcommand {
 
   private List<LinkJson> printLinks(JoinClient client, String region)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.REQUEST, LINK_TIMEOUT);
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, LINK_TIMEOUT);
     List<LinkJson> links = client.status().links();
     while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
         && !retries.isOver()) {

@@ -2,15 +2,15 @@ package io.sealift.app.setup;
 
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.SettingsFile;
-import io.sealift.app.layout.SystemServices;
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.app.layout.SystemdServices;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.account.AccessKeyFile;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
@@ -126,7 +126,7 @@ public final class ServerInit extends Subcommand {
     ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
       contexts.save(contexts.nameFor(login), login);
-      finish(new SystemServices(layout), server, first, login);
+      finish(new SystemdServices(layout), server, first, login);
     }
   }
 
@@ -136,7 +136,7 @@ public final class ServerInit extends Subcommand {
       return saved.orElseThrow(
           () -> CommandFailure.usage("--region: is missing; give this site a name, such as north"));
     }
-    RegionId given = RegionOption.parse("--region", region);
+    RegionId given = RegionNameParser.parse("--region", region);
     if (!saved.orElse(given).equals(given)) {
       throw CommandFailure.refused(
           "this machine was set up with --region %s; repeat that, or start over as docs/reference/sites.md describes"
@@ -146,7 +146,7 @@ public final class ServerInit extends Subcommand {
   }
 
   private void finish(
-      SystemServices services, ServerSetup server, ClientSettings first, ClientSettings login)
+      SystemdServices services, ServerSetup server, ClientSettings first, ClientSettings login)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec().root().name();
     Optional<List<String>> start = Optional.empty();
@@ -178,16 +178,17 @@ public final class ServerInit extends Subcommand {
     if (newRecoveryKey) {
       printout.line(
           "Each other site must now run: %s join %s --force"
-              .formatted(program, ShellWord.quoted(server.url())));
+              .formatted(program, ShellQuoting.quoted(server.url())));
     }
     printout.line("Console:     %s/console/".formatted(server.url()));
     printout.line("Add a site:  %s region add NAME".formatted(program));
     new ClusterFinder(environment())
-        .overriding(SavedContexts.of(environment()).nameFor(login))
+        .overrideWarning(SavedContexts.of(environment()).nameFor(login))
         .ifPresent(printout::line);
   }
 
-  private void start(SystemServices services, ServerSetup server, ApiClient client, ApiClient first)
+  private void start(
+      SystemdServices services, ServerSetup server, ApiClient client, ApiClient first)
       throws IOException, InterruptedException, CommandFailure {
     String verb = options.given().values().isEmpty() && !newAuthority ? "start" : "restart";
     String agentId = server.agent().get(SettingsFile.AGENT_ID);

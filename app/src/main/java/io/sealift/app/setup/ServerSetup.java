@@ -5,18 +5,18 @@ import io.sealift.app.broker.FreePort;
 import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
-import io.sealift.app.layout.SystemServices;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.app.layout.SystemdServices;
+import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.model.AgentId;
 import io.sealift.model.IdFormat;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.MachineAddresses;
-import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.net.kafka.Principals;
 import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.operations.backup.RecoveryKey;
@@ -77,10 +77,12 @@ public record ServerSetup(
     return List.of(kafka, coordinator, agent);
   }
 
-  /** Applies the settings, and the addresses that follow from their ports. Saves nothing. 
- * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
- */
-  public void apply(GivenSettings given) throws IOException, CommandFailure {
+  /**
+   * Applies the settings, and the addresses that follow from their ports. Saves nothing.
+   *
+   * @throws CommandFailure with {@code USAGE} for an unknown or invalid setting
+   */
+  public void apply(SettingOverrides given) throws IOException, CommandFailure {
     given.applyTo(roles());
     derive(given, coordinator, AuthoritySettings.JOIN_URL.name(), url(), API_PORT);
     for (SettingsFile client : List.of(coordinator, agent)) {
@@ -90,7 +92,10 @@ public record ServerSetup(
     keepKafkaLocal(!given.has(AuthoritySettings.JOIN_KAFKA.name()));
   }
 
-  /** Points this machine's roles to the broker's local port, because the machine may be unable to reach its own public name. */
+  /**
+   * Points this machine's roles to the broker's local port, because the machine may be unable to
+   * reach its own public name.
+   */
   private void keepKafkaLocal(boolean tellsSites) throws IOException {
     if (kafka.get(BrokerConfig.LOCAL_PORT.name()).isEmpty()) {
       if (Loopback.isLoopback(host)) {
@@ -113,7 +118,7 @@ public record ServerSetup(
   }
 
   private static void derive(
-      GivenSettings given, SettingsFile file, String name, String address, String port) {
+      SettingOverrides given, SettingsFile file, String name, String address, String port) {
     if (!given.has(name) && (file.isNew() || given.has(port))) {
       file.set(name, address);
     }
@@ -138,9 +143,10 @@ public record ServerSetup(
    * Gives the server this host, if it has another one. Its services stop, so that an interrupted
    * command never leaves them running with the old one.
    *
-   * @return lines that say what the user must do next; none without a change 
- * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does not reach the running broker
- */
+   * @return lines that say what the user must do next; none without a change
+   * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does
+   *     not reach the running broker
+   */
   public List<String> move(RegionId region, String program)
       throws IOException, InterruptedException, CommandFailure {
     String old = asSaved().host();
@@ -156,7 +162,7 @@ public record ServerSetup(
           "--host: %s does not lead to this server's Kafka; check the name and the firewall"
               .formatted(brokerAddress()));
     }
-    new SystemServices(layout).stop(roles());
+    new SystemdServices(layout).stop(roles());
     createCertificates(region, false);
     replaceHost(coordinator, AuthoritySettings.JOIN_URL.name(), old);
     replaceHost(coordinator, SettingsFile.KAFKA, old);
@@ -176,7 +182,7 @@ public record ServerSetup(
     return List.of(
         "The server is now %s. If %s no longer points here, users and CI jobs need the new name, and each other site must run:"
             .formatted(host, old),
-        "  %s join %s".formatted(program, ShellWord.quoted(url())),
+        "  %s join %s".formatted(program, ShellQuoting.quoted(url())),
         "Each hypervisor must log in again, and then repeat its 'image follow' commands."
             + (isSilent
                 ? "\n%s does not answer from here; check it from another site."
@@ -186,7 +192,7 @@ public record ServerSetup(
 
   private boolean brokerAnswers() {
     try {
-      return !KafkaRoute.ownAddress(brokerAddress()).isEmpty();
+      return !KafkaReachability.ownAddress(brokerAddress()).isEmpty();
     } catch (IOException e) {
       return false;
     }
@@ -245,15 +251,15 @@ public record ServerSetup(
     if (!replace && (Files.exists(files().recovery()) || Files.exists(pin.directory()))) {
       return Optional.empty();
     }
-    RecoveryKey key = RecoveryKey.draw();
+    RecoveryKey key = RecoveryKey.generate();
     if (replace) {
       pin.pin(key.publicHalf());
     }
-    RecoveryFile.of(key).write(files());
+    PublicRecoveryKeyFile.of(key).write(files());
     return Optional.of(key);
   }
 
-  public static void printRecoveryKey(String key, Printout printout) {
+  public static void printRecoveryKey(String key, CommandOutput printout) {
     printout.line("Backups are on, and only this recovery key opens them. No machine keeps it,");
     printout.line("so put it into your password manager now:");
     printout.line("");
@@ -261,9 +267,11 @@ public record ServerSetup(
     printout.line("");
   }
 
-  /** Refuses a site whose authority is lost: a new one would lock all other sites out. 
- * @throws CommandFailure with {@code REFUSED} if the site has settings but no authority
- */
+  /**
+   * Refuses a site whose authority is lost: a new one would lock all other sites out.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the site has settings but no authority
+   */
   public void requireAuthority() throws IOException, CommandFailure {
     if (!certificates().hasAuthority() && !roles().stream().allMatch(SettingsFile::isNew)) {
       throw CommandFailure.refused(

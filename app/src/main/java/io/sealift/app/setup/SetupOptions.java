@@ -31,7 +31,7 @@ final class SetupOptions {
       names = "--key-ring",
       paramLabel = "DIR",
       description = "Directory for the region's keys; by default /var/lib/sealift/keys.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path keyRing;
 
   @Option(
@@ -60,11 +60,11 @@ final class SetupOptions {
       return MachineLayout.PACKAGE;
     }
     MachineLayout layout = MachineLayout.in(directory);
-    layout.requireAtHome();
+    layout.requireNotMoved();
     return layout;
   }
 
-  GivenSettings given() throws CommandFailure {
+  SettingOverrides given() throws CommandFailure {
     Map<String, String> all = new LinkedHashMap<>();
     if (store != null && isUrl(store)) {
       all.put(StoreAndKeySettings.URL, store);
@@ -81,7 +81,7 @@ final class SetupOptions {
       }
       all.putIfAbsent(setting.getKey(), setting.getValue());
     }
-    return new GivenSettings(all);
+    return new SettingOverrides(all);
   }
 
   /** A mistyped URL must not become a directory. */

@@ -4,7 +4,7 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.StoreAndKeySettings;
-import io.sealift.app.layout.StoreChange;
+import io.sealift.app.layout.StoreSettingsChange;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.config.ConfigException;
@@ -16,16 +16,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The bucket and the Vault of a machine's agent, while a command sets them up. */
-public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange change) {
+public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettingsChange change) {
   /**
    * Adds the AWS variables of the environment to the agent's settings, which have the options
-   * already. Saves nothing. 
- * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not use the credentials
- */
+   * already. Saves nothing.
+   *
+   * @throws CommandFailure with {@code USAGE} if the settings are invalid, or the service could not
+   *     use the credentials
+   */
   public static StoreSetup of(
       MachineLayout layout,
       SettingsFile agent,
-      GivenSettings options,
+      SettingOverrides options,
       Map<String, String> environment)
       throws IOException, CommandFailure {
 
@@ -33,8 +35,8 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
     Map<String, String> given = agent.storeAndKeys();
     given.keySet().retainAll(options.values().keySet());
     try {
-      StoreChange change =
-          StoreChange.of(agent.storeAndKeys(), given, environment, layout.s3Credentials());
+      StoreSettingsChange change =
+          StoreSettingsChange.of(agent.storeAndKeys(), given, environment, layout.s3Credentials());
       if (change.lacksCredentials()
           && layout.isPackage()
           && Stream.of("AWS_SESSION_TOKEN", "AWS_PROFILE").anyMatch(environment::containsKey)) {
@@ -54,9 +56,11 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
     return CommandFailure.usage(String.join("; ", cause.problems()), cause);
   }
 
-  /** The settings, once they are saved. 
- * @throws CommandFailure with {@code USAGE} if the settings are invalid
- */
+  /**
+   * The settings, once they are saved.
+   *
+   * @throws CommandFailure with {@code USAGE} if the settings are invalid
+   */
   public StoreAndKeySettings settings() throws CommandFailure {
     try {
       return new StoreAndKeySettings(change.settings());
@@ -65,10 +69,14 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreChange c
     }
   }
 
-  /** Tests the bucket and Vault for this many agents, and then runs the command's own checks.
- * @throws IOException if a server is unusable, or the change would leave the region's store behind
- * @throws CommandFailure with {@code USAGE} if the settings are invalid */
-  public <T> T check(int agents, StoreChange.Trial<T, CommandFailure> more)
+  /**
+   * Tests the bucket and Vault for this many agents, and then runs the command's own checks.
+   *
+   * @throws IOException if a server is unusable, or the change would leave the region's store
+   *     behind
+   * @throws CommandFailure with {@code USAGE} if the settings are invalid
+   */
+  public <T> T check(int agents, StoreSettingsChange.SettingsCheck<T, CommandFailure> more)
       throws IOException, CommandFailure {
     try {
       SettingsFile saved = new SettingsFile(Role.AGENT, layout);

@@ -1,20 +1,20 @@
 package io.sealift.app.trial;
 
-import io.sealift.app.run.Foreground;
-import io.sealift.cli.argument.ByteCount;
+import io.sealift.app.run.ForegroundRunner;
+import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.input.DiskInput;
-import io.sealift.client.input.FileRules;
+import io.sealift.client.input.ImportFormatRules;
+import io.sealift.client.input.ImportWorkspace;
 import io.sealift.client.input.InspectedFiles;
 import io.sealift.client.input.RawDisk;
-import io.sealift.client.input.Workspace;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -58,7 +58,7 @@ public final class DemoCommand extends Subcommand {
   @Option(
       names = "--size",
       paramLabel = "BYTES",
-      converter = ByteCount.class,
+      converter = ByteCountConverter.class,
       description = "Size of the generated image, as 4GiB; by default 1GiB.")
   private long sizeBytes = DEFAULT_BYTES;
 
@@ -89,7 +89,7 @@ public final class DemoCommand extends Subcommand {
     String program = spec().root().name();
     if (kept.isPresent()) {
       story.println();
-      new FirstSteps(
+      new WelcomeMessage(
               program,
               root,
               kept.get().endpoint(),
@@ -99,7 +99,7 @@ public final class DemoCommand extends Subcommand {
           .lines()
           .forEach(story::println);
       story.flush();
-      Foreground.run(kept.get(), err());
+      ForegroundRunner.run(kept.get(), err());
     }
     story.println("Copy an image of yours next: start a cluster with '%s up'.".formatted(program));
     story.flush();
@@ -110,16 +110,19 @@ public final class DemoCommand extends Subcommand {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
     return InspectedFiles.open(
         Optional.ofNullable(image).map(DiskInput.FromFile::new).stream().toList(),
-        new FileRules(stated(), false),
-        new Workspace(
+        new ImportFormatRules(stated(), false),
+        new ImportWorkspace(
             temporary,
-            Workspace.DEFAULT_UNPACKED_BYTES,
+            ImportWorkspace.DEFAULT_UNPACKED_BYTES,
             ProgressDisplay.SILENT,
-            Notes.to(err()::println)),
+            UserMessages.to(err()::println)),
         Optional.empty());
   }
 
-  /** Starts a cluster and runs the demo. Returns the cluster with {@code --keep}. Otherwise stops it, and deletes its directory if that is temporary. */
+  /**
+   * Starts a cluster and runs the demo. Returns the cluster with {@code --keep}. Otherwise stops
+   * it, and deletes its directory if that is temporary.
+   */
   private Optional<TrialCluster> demonstrate(Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     boolean left = false;
@@ -129,14 +132,14 @@ public final class DemoCommand extends Subcommand {
             "starting a broker, a coordinator and the agents of three regions in " + root);
         story.flush();
         TrialCluster cluster =
-            ClusterStart.start(
+            TrialClusterStarter.start(
                 new TrialSettings(root, regions(), Optional.empty()),
                 environment(),
                 Optional.empty(),
                 program(),
                 err());
         try {
-          DemoStory.Outcome outcome = play(cluster, root, own, story);
+          DemoScenario.Outcome outcome = play(cluster, root, own, story);
           printout.result(outcome);
           left = keep;
           return left ? Optional.of(cluster) : Optional.empty();
@@ -154,7 +157,7 @@ public final class DemoCommand extends Subcommand {
     }
   }
 
-  private DemoStory.Outcome play(
+  private DemoScenario.Outcome play(
       TrialCluster cluster, Path root, List<RawDisk> own, PrintWriter story)
       throws IOException, InterruptedException, CommandFailure {
     Path work = Files.createDirectories(root.resolve("demo"));
@@ -163,13 +166,14 @@ public final class DemoCommand extends Subcommand {
       file = work.resolve("disk.raw");
       story.println(
           "creating a disk image of %s: random data, text and holes"
-              .formatted(Amounts.bytes(sizeBytes)));
+              .formatted(QuantityFormat.bytes(sizeBytes)));
       story.flush();
       DemoImage.write(file, sizeBytes);
     }
-    ClientLine line = new ClientLine(commands, clientEnvironment(cluster), story, err());
+    DemoCommandRunner line =
+        new DemoCommandRunner(commands, clientEnvironment(cluster), story, err());
     List<RawDisk> disks = image == null ? List.of(new RawDisk(file, Files.size(file))) : own;
-    return new DemoStory(line, work, story, disks).play(file, stated());
+    return new DemoScenario(line, work, story, disks).play(file, stated());
   }
 
   private Optional<ImageFormat> stated() {
@@ -190,6 +194,6 @@ public final class DemoCommand extends Subcommand {
   }
 
   private static List<RegionId> regions() {
-    return DemoStory.REGIONS.stream().map(RegionId::new).toList();
+    return DemoScenario.REGIONS.stream().map(RegionId::new).toList();
   }
 }

@@ -6,7 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
-/** Generates a realistic, deterministic raw disk image: random data, text, and holes of all sizes.
+/**
+ * Generates a realistic, deterministic raw disk image: random data, text, and holes of all sizes.
  */
 final class DemoImage {
   private static final int STRETCH_BYTES = 1 << 20;

@@ -6,14 +6,14 @@ import io.sealift.agent.RegionAgentSettings;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.app.broker.BrokerConfig;
-import io.sealift.app.layout.SavedFiles;
+import io.sealift.app.layout.BackedUpSiteFiles;
 import io.sealift.app.layout.SettingsFile;
-import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.layout.TrialLayout;
 import io.sealift.app.setup.StoreSetup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.ClusterSignal;
+import io.sealift.client.ClusterStatusLock;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
@@ -26,7 +26,7 @@ import io.sealift.protocol.api.RegionApi;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
@@ -60,7 +60,7 @@ public final class TrialCluster implements AutoCloseable {
   private final Set<RegionId> stopped = ConcurrentHashMap.newKeySet();
   private final TrialSettings settings;
   private final Consumer<String> notices;
-  private final WaitingRegions waiting;
+  private final DeferredRegionStarter waiting;
   private final TrialSites sites;
   private final Coordinator coordinator;
   private final int loopbackPort;
@@ -73,7 +73,7 @@ public final class TrialCluster implements AutoCloseable {
       throws IOException, InterruptedException, TimeoutException, CommandFailure {
     this.settings = settings;
     this.notices = notices;
-    this.waiting = new WaitingRegions(notices, this::regionStopped);
+    this.waiting = new DeferredRegionStarter(notices, this::regionStopped);
     boolean started = false;
     try {
       sites = lockAndPlan(environment);
@@ -90,8 +90,8 @@ public final class TrialCluster implements AutoCloseable {
                   own,
                   opened(new Telemetry()),
                   reason -> {},
-                  SavedFiles.of(own, settings.layout())));
-      opened(ClusterSignal.listening(settings.layout().root(), loopbackPort).set());
+                  BackedUpSiteFiles.of(own, settings.layout())));
+      opened(ClusterStatusLock.listening(settings.layout().root(), loopbackPort).set());
       startAgents();
       AtomicFile.writePrivate(
           settings.layout().clientFile(),
@@ -116,8 +116,9 @@ public final class TrialCluster implements AutoCloseable {
    * @param environment has the AWS variables for a new bucket
    * @param onLocked runs once the directory is private and locked, so a log may be opened there
    * @param notices receives lines for the user, at the start or later; on any thread
- * @throws IOException if the directory is another user's or in use, or a role cannot start
- * @throws CommandFailure with {@code USAGE} for invalid settings, or {@code REFUSED} if the authority is lost
+   * @throws IOException if the directory is another user's or in use, or a role cannot start
+   * @throws CommandFailure with {@code USAGE} for invalid settings, or {@code REFUSED} if the
+   *     authority is lost
    */
   public static TrialCluster start(
       TrialSettings settings,
@@ -128,11 +129,14 @@ public final class TrialCluster implements AutoCloseable {
     return new TrialCluster(settings, environment, onLocked, notices);
   }
 
-  /** Locks the directory and prepares the sites' settings. A new directory is locked last, so that a mistake in the options leaves no files behind. */
+  /**
+   * Locks the directory and prepares the sites' settings. A new directory is locked last, so that a
+   * mistake in the options leaves no files behind.
+   */
   private TrialSites lockAndPlan(Map<String, String> environment)
       throws IOException, CommandFailure {
     TrialLayout layout = settings.layout();
-    TrialAccess access = new TrialAccess(layout);
+    TrialDirectoryGuard access = new TrialDirectoryGuard(layout);
     access.requireOwner();
     layout.requireCurrentFormat();
     if (layout.server().isEmpty()) {
@@ -142,16 +146,18 @@ public final class TrialCluster implements AutoCloseable {
     }
     opened(access.lock());
     for (RegionId region : layout.regions()) {
-      layout.site(region).followMove();
+      layout.site(region).updatePathsAfterMove();
     }
     return new TrialSites(settings, environment);
   }
 
-  /** Returns when every region has its agents, except the {@link #stoppedRegions}. 
- * @throws CommandFailure with {@code FAILED} if agents are still missing after a minute
- */
+  /**
+   * Returns when every region has its agents, except the {@link #stoppedRegions}.
+   *
+   * @throws CommandFailure with {@code FAILED} if agents are still missing after a minute
+   */
   public void awaitAgents() throws IOException, InterruptedException, CommandFailure {
-    for (Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+    for (RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
         !retries.isOver();
         retries.pause()) {
       Set<RegionId> missing = new HashSet<>(settings.regions());
@@ -251,16 +257,18 @@ public final class TrialCluster implements AutoCloseable {
         Telemetry telemetry = opened(new Telemetry());
         ofRegion.add(() -> startAgent(agent, telemetry));
       }
-      WaitingRegions.Start start = new WaitingRegions.Start(region, site.settings(), ofRegion);
-      starts.add(() -> AllAtOnce.run(waiting.canStartNow(start) ? ofRegion : List.of()));
+      DeferredRegionStarter.RegionStart start =
+          new DeferredRegionStarter.RegionStart(region, site.settings(), ofRegion);
+      starts.add(() -> ParallelTasks.run(waiting.canStartNow(start) ? ofRegion : List.of()));
     }
     parts.push(
         () ->
-            AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
+            ParallelTasks.run(
+                agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
     // The waiting regions close before the agents, so that no agent starts during the shutdown.
     parts.push(waiting);
     try {
-      AllAtOnce.run(starts);
+      ParallelTasks.run(starts);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

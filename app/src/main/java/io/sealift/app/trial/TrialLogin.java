@@ -1,8 +1,8 @@
 package io.sealift.app.trial;
 
-import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.SavedContexts;
@@ -21,14 +21,14 @@ import java.util.function.Consumer;
 final class TrialLogin {
   private final Map<String, String> environment;
   private final TrialLayout trial;
-  private final ProgramName program;
+  private final CommandHints program;
   private final Consumer<String> notices;
   private Optional<String> context = Optional.empty();
 
   TrialLogin(
       Map<String, String> environment,
       TrialLayout trial,
-      ProgramName program,
+      CommandHints program,
       Consumer<String> notices) {
     this.program = program;
     this.environment = environment;
@@ -36,16 +36,19 @@ final class TrialLogin {
     this.notices = notices;
   }
 
-  /** Saves the trial as the current context, so that commands wait for its start instead of using the previous cluster. */
+  /**
+   * Saves the trial as the current context, so that commands wait for its start instead of using
+   * the previous cluster.
+   */
   void begin() {
     save(Map.of());
     if (context.isEmpty()) {
       return;
     }
-    new TrialAccess(trial).mark(environment).ifPresent(notices);
+    new TrialDirectoryGuard(trial).mark(environment).ifPresent(notices);
     Optional<Path> named = ClusterFinder.namedDirectory(environment).map(Path::toAbsolutePath);
     if (!named.equals(Optional.of(trial.root().toAbsolutePath()))) {
-      new ClusterFinder(environment).overriding(context.get()).ifPresent(notices);
+      new ClusterFinder(environment).overrideWarning(context.get()).ifPresent(notices);
     }
   }
 

@@ -6,11 +6,11 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.app.setup.GivenSettings;
 import io.sealift.app.setup.ServerSetup;
+import io.sealift.app.setup.SettingOverrides;
 import io.sealift.app.setup.StoreSetup;
-import io.sealift.client.report.Advised;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
 import io.sealift.coordinator.certificate.AuthoritySettings;
@@ -92,7 +92,7 @@ final class TrialSites {
     Optional<RegionId> found = layout.server();
     for (RegionId region : layout.regions()) {
       if (found.isEmpty() && Files.exists(Role.AGENT.fileIn(layout.site(region).settings()))) {
-        throw new Advised.IoFailure(
+        throw new FailureWithRemedy.IoFailure(
             layout.sites() + " lacks the site with Kafka and the coordinator",
             Remedy.restore("move its directory back, or run"));
       }
@@ -130,7 +130,10 @@ final class TrialSites {
     }
   }
 
-  /** Lets a new role connect to an external Kafka without TLS. {@code up} has checked that the user allows this. */
+  /**
+   * Lets a new role connect to an external Kafka without TLS. {@code up} has checked that the user
+   * allows this.
+   */
   private static void useOutsideKafka(SettingsFile role) {
     if (role.isNew()) {
       role.set("kafka.client.security.protocol", "PLAINTEXT");
@@ -141,7 +144,8 @@ final class TrialSites {
   /** A port stays the same after a restart, unless another program has taken it. */
   private static String freePort(SettingsFile role, String name) throws IOException {
 
-    return Integer.toString(FreePort.keep(role.isNew() ? 0 : FreePort.parse(role.get(name))));
+    return Integer.toString(
+        FreePort.preferredOrAny(role.isNew() ? 0 : FreePort.parse(role.get(name))));
   }
 
   private String loopbackPort() throws IOException {
@@ -160,7 +164,7 @@ final class TrialSites {
   }
 
   /** The user's settings win over those of the trial. */
-  private GivenSettings withAgentSettings(
+  private SettingOverrides withAgentSettings(
       RegionId region, SettingsFile agent, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
     if (agent.isNew()) {
@@ -168,7 +172,7 @@ final class TrialSites {
     }
     settings.diskReserve().ifPresent(size -> all.put("agent.store-reserve", size.toString()));
     all.putAll(settings.given().getOrDefault(region, Map.of()));
-    return new GivenSettings(all);
+    return new SettingOverrides(all);
   }
 
   private void addAgent(RegionId region, SettingsFile agent, Map<String, String> environment)
@@ -179,7 +183,8 @@ final class TrialSites {
     }
     Map<String, String> given = settings.given().getOrDefault(region, Map.of());
     StoreSetup store =
-        StoreSetup.of(settings.layout().site(region), agent, new GivenSettings(given), environment);
+        StoreSetup.of(
+            settings.layout().site(region), agent, new SettingOverrides(given), environment);
     Optional<List<Object>> bucket = bucket(store);
     for (StoreSetup other : agents.values()) {
       if (bucket.isPresent() && bucket.equals(bucket(other))) {

@@ -1,17 +1,17 @@
 package io.sealift.app.trial;
 
 import io.sealift.app.layout.Role;
-import io.sealift.app.layout.TrialAccess;
+import io.sealift.app.layout.TrialDirectoryGuard;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.app.run.Foreground;
+import io.sealift.app.run.ForegroundRunner;
 import io.sealift.app.setup.ServerSetup;
-import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.command.Subcommand;
 import io.sealift.cli.command.TerminalCommand;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.KafkaRoute;
+import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.KafkaVersion;
 import io.sealift.operations.backup.RecoveryKey;
@@ -80,7 +80,7 @@ public final class UpCommand extends Subcommand {
   @Option(
       names = "--disk-reserve",
       paramLabel = "SIZE",
-      converter = ByteCount.class,
+      converter = ByteCountConverter.class,
       description = "Disk space that copies and imports leave free; by default 256MiB.")
   private @Nullable Long diskReserve;
 
@@ -103,7 +103,7 @@ public final class UpCommand extends Subcommand {
     Path root = named.orElse(TrialLayout.DEFAULT);
     TrialLayout layout = new TrialLayout(root);
     if (named.isEmpty()) {
-      new TrialAccess(layout).requireMarkedOrNew(environment());
+      new TrialDirectoryGuard(layout).requireMarkedOrNew(environment());
     }
     if (!Role.configuredIn(root).isEmpty()) {
       throw CommandFailure.usage(
@@ -130,9 +130,9 @@ public final class UpCommand extends Subcommand {
       err().flush();
     }
     TrialLogin login =
-        new TrialLogin(environment(), layout, program(), ClusterStart.notices(err()));
+        new TrialLogin(environment(), layout, program(), TrialClusterStarter.notices(err()));
     TrialCluster cluster =
-        ClusterStart.start(settings, environment(), Optional.of(login), program(), err());
+        TrialClusterStarter.start(settings, environment(), Optional.of(login), program(), err());
     Optional<String> recoveryKey = cluster.createRecoveryKey().map(RecoveryKey::text);
     printout.result(
         new Ready(
@@ -147,7 +147,7 @@ public final class UpCommand extends Subcommand {
         settings.regions().stream()
             .filter(region -> !cluster.stoppedRegions().contains(region))
             .toList();
-    new FirstSteps(
+    new WelcomeMessage(
             spec().root().name(),
             root,
             cluster.endpoint(),
@@ -157,11 +157,11 @@ public final class UpCommand extends Subcommand {
         .lines()
         .forEach(printout::line);
     recoveryKey.ifPresent(key -> ServerSetup.printRecoveryKey(key, printout));
-    Foreground.run(cluster, err());
+    ForegroundRunner.run(cluster, err());
   }
 
   private TrialSettings settings(TrialLayout layout) throws IOException, CommandFailure {
-    List<RegionId> all = ClusterStart.regions(layout, regions);
+    List<RegionId> all = TrialClusterStarter.regions(layout, regions);
     try {
       return new TrialSettings(
           layout,
@@ -178,7 +178,7 @@ public final class UpCommand extends Subcommand {
 
   private static void requireReachable(String servers) throws IOException, CommandFailure {
     try {
-      KafkaRoute.ownAddress(servers);
+      KafkaReachability.ownAddress(servers);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("--kafka: must be HOST:PORT, not '%s'".formatted(servers), e);
     }

@@ -98,7 +98,7 @@ class EmbeddedKafkaTest {
   @Test
   void noListenerHearsEverybody() throws Exception {
     assertThat(
-            new CertificateSecurity(directory, directory)
+            new BrokerTlsSettings(directory, directory)
                 .settings(BrokerSettings.of(directory, BrokerSettings.LOOPBACK, 1, 2)))
         .containsEntry("listeners", "SSL://127.0.0.1:1,CONTROLLER://127.0.0.1:2")
         .containsEntry("listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL")
@@ -123,12 +123,12 @@ class EmbeddedKafkaTest {
     int local = FreePort.any();
 
     try (EmbeddedKafka kafka =
-        EmbeddedKafka.reachable(
+        EmbeddedKafka.startSecured(
             directory.resolve("kafka"),
             "kafka.invalid",
             FreePort.any(),
             Optional.of(local),
-            new CertificateSecurity(
+            new BrokerTlsSettings(
                 certificate.resolve("kafka.pem"), certificate.resolve("ca.pem")))) {
       assertThat(kafka.bootstrapServers()).startsWith("kafka.invalid:");
       var own =

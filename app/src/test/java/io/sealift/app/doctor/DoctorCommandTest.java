@@ -2,10 +2,10 @@ package io.sealift.app.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.agent.diagnosis.Notebook;
+import io.sealift.agent.diagnosis.DiagnosticStateStore;
 import io.sealift.app.Sealift;
 import io.sealift.operations.doctor.RecentLog;
-import io.sealift.operations.doctor.Redaction;
+import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.runtime.file.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,8 +117,11 @@ class DoctorCommandTest {
         work.resolve("s3"), "[default]\naws_access_key_id=id\naws_secret_access_key=PLANTED-3\n");
     RecentLog log = new RecentLog();
     log.add("a server has repeated PLANTED-1 PLANTED-2 PLANTED-3 PLANTED-4");
-    new Notebook(
-            Optional.of(work.resolve("notes-agent-a.json")), log, Redaction::new, Clock.systemUTC())
+    new DiagnosticStateStore(
+            Optional.of(work.resolve("notes-agent-a.json")),
+            log,
+            SecretRedactor::new,
+            Clock.systemUTC())
         .save();
 
     assertThat(

@@ -11,7 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.OutputStreamAppender;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
@@ -36,7 +36,7 @@ class LogFormatTest {
     String line = new String(console.getEncoder().encode(event), UTF_8);
 
     assertThat(line).contains("attempt failed", "gnp").endsWith("\n");
-    assertThat(ForeignText.isPrintable(line.stripTrailing())).isTrue();
+    assertThat(TextSanitizer.isPrintable(line.stripTrailing())).isTrue();
     context.stop();
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.app.trial;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.security.signature.AccessKey;
@@ -36,7 +36,7 @@ class TrialLoginTest {
         new TrialLogin(
             environment,
             trial,
-            new ProgramName("./sealift", List.of(), false, Optional.empty(), Optional.empty()),
+            new CommandHints("./sealift", List.of(), false, Optional.empty(), Optional.empty()),
             notices::add);
     login.begin();
     login.complete(LOGIN, "http://127.0.0.1:2");

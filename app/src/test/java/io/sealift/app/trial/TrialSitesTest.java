@@ -8,7 +8,7 @@ import io.sealift.app.layout.MachineLayout;
 import io.sealift.app.layout.Role;
 import io.sealift.app.layout.SettingsFile;
 import io.sealift.app.layout.TrialLayout;
-import io.sealift.app.setup.GivenSettings;
+import io.sealift.app.setup.SettingOverrides;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
@@ -191,7 +191,7 @@ class TrialSitesTest {
     MachineLayout moved =
         new TrialLayout(Files.move(layout().root(), home.resolve("other place"))).site(A);
 
-    moved.followMove();
+    moved.updatePathsAfterMove();
 
     for (Path file : Role.filesIn(moved.settings())) {
       assertThat(file).content().contains(moved.settings() + "/").doesNotContain("/trial/");
@@ -201,11 +201,11 @@ class TrialSitesTest {
   @Test
   void aRegionThatLeavesItsBucketDropsTheOtherS3Settings() throws Exception {
     SettingsFile agent = save(A).agent(A).agent();
-    new GivenSettings(Map.of("s3.url", "s3://images/a", "s3.region", "here"))
+    new SettingOverrides(Map.of("s3.url", "s3://images/a", "s3.region", "here"))
         .applyTo(List.of(agent));
     assertThat(agent.storeAndKeys()).containsKey("s3.region");
 
-    new GivenSettings(Map.of("s3.url", "")).applyTo(List.of(agent));
+    new SettingOverrides(Map.of("s3.url", "")).applyTo(List.of(agent));
 
     assertThat(agent.storeAndKeys()).containsOnlyKeys("keys.password.file");
   }

@@ -1,6 +1,6 @@
 package io.sealift.cli.argument;
 
-import io.sealift.client.report.Amounts;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.KeyJson;
@@ -54,14 +54,17 @@ public record FoundObject(Record answer, String id, String region, String name, 
     return type.cast(answer);
   }
 
-  /** Returns a warning for the user if the image's region lacks the latest version, or the image's version is withdrawn. */
+  /**
+   * Returns a warning for the user if the image's region lacks the latest version, or the image's
+   * version is withdrawn.
+   */
   public Optional<String> notice() {
     return answer instanceof ImageFound found ? found.notice() : Optional.empty();
   }
 
   /** The line in a list of objects from which the user must choose. */
   String line(Instant now) {
-    return Stream.of(id, region, name, Amounts.age(createdAt, now))
+    return Stream.of(id, region, name, QuantityFormat.age(createdAt, now))
         .filter(part -> !part.isEmpty())
         .collect(Collectors.joining("  "));
   }

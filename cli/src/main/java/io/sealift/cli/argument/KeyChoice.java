@@ -22,9 +22,11 @@ public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
   /** The name of the region's service key, and its alias for ECS clients. */
   private static final List<String> SERVICE = List.of("service", "alias/acs/ecs");
 
-  /** Returns the choice of a key that the user has named, which overrides the coordinator's default. 
- * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
- */
+  /**
+   * Returns the choice of a key that the user has named, which overrides the coordinator's default.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
+   */
   public static KeyChoice of(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
     boolean isOwn = !key.equals(DEFAULT) && !SERVICE.contains(key);
@@ -33,9 +35,12 @@ public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
         isOwn ? Optional.of(id(client, region, key)) : Optional.empty());
   }
 
-  /** Resolves a typed key for the API: a user's key becomes its id, while the default and the service key keep their names. 
- * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
- */
+  /**
+   * Resolves a typed key for the API: a user's key becomes its id, while the default and the
+   * service key keep their names.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
+   */
   public static String id(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
     // Ids are unique in the cluster, and the coordinator refuses the key of another region.

@@ -34,25 +34,31 @@ public final class ObjectArgument {
     return Optional.ofNullable(region);
   }
 
-/** Looks up the object that the argument names.
- * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
- */
+  /**
+   * Looks up the object that the argument names.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+   */
   public FoundObject find(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).find(kind, name, region());
   }
 
-/** Looks up the image that the argument names.
- * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
- */
+  /**
+   * Looks up the image that the argument names.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+   */
   public ImageFound image(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).image(name, region());
   }
 
-/** Returns the id of the object that the argument names.
- * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
- */
+  /**
+   * Returns the id of the object that the argument names.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+   */
   public String id(ApiClient client, ObjectFinder.Kind kind)
       throws IOException, InterruptedException, CommandFailure {
     return new ObjectFinder(client).id(kind, name, region());

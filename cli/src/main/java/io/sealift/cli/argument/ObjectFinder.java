@@ -12,7 +12,7 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.KeyApi;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.api.ListFilter;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.api.VersionApi;
@@ -72,7 +72,7 @@ public record ObjectFinder(ApiClient client) {
      * Whether the text may stand for an id that begins with it. A short text such as {@code m-db}
      * may be the name of a deleted object, and must not find another one.
      */
-    public boolean mayBeginId(String text) {
+    public boolean mayBeIdPrefix(String text) {
       return hasIdForm(text)
           && (!hasNames() || text.length() >= prefix.length() + LEAST_RANDOM_CHARACTERS);
     }
@@ -83,25 +83,34 @@ public record ObjectFinder(ApiClient client) {
     }
   }
 
-  /** Resolves a name or an id prefix to an id. A full id without a region needs no request. 
- * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several do
- */
+  /**
+   * Resolves a name or an id prefix to an id. A full id without a region needs no request.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
+   *     do
+   */
   public String id(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return kind.isWholeId(given) && region.isEmpty() ? given : find(kind, given, region).id();
   }
 
-  /** Looks up an image. The result includes its copies and a notice only if it was found by name. 
- * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several do
- */
+  /**
+   * Looks up an image. The result includes its copies and a notice only if it was found by name.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
+   *     do
+   */
   public ImageFound image(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return find(Kind.IMAGE, given, region).as(ImageFound.class);
   }
 
-  /** Like {@link #id}, but copies and lost snapshots with the same name count, too. 
- * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if several do
- */
+  /**
+   * Like {@link #id}, but copies and lost snapshots with the same name count, too.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
+   *     several do
+   */
   public String idOfSnapshotToDelete(String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return Kind.SNAPSHOT.isWholeId(given) && region.isEmpty()
@@ -114,9 +123,10 @@ public record ObjectFinder(ApiClient client) {
    * would find its own image.
    *
    * @param isRepeated whether this may be a repeated request. It does not need the older version,
-   *     which may have been deleted. The result is then empty 
- * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several do; never for a repeated request
- */
+   *     which may have been deleted. The result is then empty
+   * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
+   *     do; never for a repeated request
+   */
   public Optional<String> idOfOlderVersion(
       Kind kind, String given, String region, boolean isRepeated)
       throws IOException, InterruptedException, CommandFailure {
@@ -125,16 +135,18 @@ public record ObjectFinder(ApiClient client) {
           all -> likeliest(preferred(all, each -> each.status().is(SnapshotJson.Status.AVAILABLE)));
       return Optional.of(find(kind, given, Optional.of(region), finished).id());
     } catch (CommandFailure | RestFailure e) {
-      if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).refused())) {
+      if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).isClientError())) {
         return Optional.empty();
       }
       throw e;
     }
   }
 
-/** Looks up an object by its id, id prefix or name.
- * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
- */
+  /**
+   * Looks up an object by its id, id prefix or name.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if none matches, or {@code USAGE} if several do
+   */
   public FoundObject find(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException, CommandFailure {
     return find(kind, given, region, ObjectFinder::likeliest);
@@ -165,9 +177,12 @@ public record ObjectFinder(ApiClient client) {
     return found.get(0);
   }
 
-  /** Refuses a name that is also the prefix of an id. A restricted access key could create such a name, and so redirect its owner's commands to another object. 
- * @throws CommandFailure with {@code USAGE} if an id starts with the name
- */
+  /**
+   * Refuses a name that is also the prefix of an id. A restricted access key could create such a
+   * name, and so redirect its owner's commands to another object.
+   *
+   * @throws CommandFailure with {@code USAGE} if an id starts with the name
+   */
   public void requireNoIdBeginsWith(Kind kind, String name)
       throws IOException, InterruptedException, CommandFailure {
     List<FoundObject> found = beginningWith(kind, name, Optional.empty());
@@ -249,8 +264,9 @@ public record ObjectFinder(ApiClient client) {
       ImageLookup query = new ImageLookup(Optional.of(name), region);
       return List.of(FoundObject.of(client.call(VersionApi.LOOK_UP_IMAGE, query)));
     } catch (RestFailure e) {
-      // An unknown name may still be an id prefix. Other errors are passed on, because they list the existing versions or regions.
-      if (e.is(Reason.NO_SUCH_IMAGE)) {
+      // An unknown name may still be an id prefix. Other errors are passed on, because they list
+      // the existing versions or regions.
+      if (e.is(RefusalReason.NO_SUCH_IMAGE)) {
         return List.of();
       }
       throw e;
@@ -277,7 +293,7 @@ public record ObjectFinder(ApiClient client) {
 
   private List<FoundObject> beginningWith(Kind kind, String given, Optional<String> region)
       throws IOException, InterruptedException {
-    if (!kind.mayBeginId(given)) {
+    if (!kind.mayBeIdPrefix(given)) {
       return List.of();
     }
     ListFilter all = in(region);

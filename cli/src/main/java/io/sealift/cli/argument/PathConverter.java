@@ -1,7 +1,7 @@
 package io.sealift.cli.argument;
 
-import io.sealift.client.download.Address;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.client.download.DownloadUrl;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
@@ -11,18 +11,21 @@ import picocli.CommandLine.TypeConversionException;
 public final class PathConverter implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) throws IOException {
-    Path path = new Anywhere().convert(text);
+    Path path = new Unrestricted().convert(text);
     if (!text.equals("-")) {
-      RootPaths.requireSafeLocation(path);
+      RootPathChecks.requireSafeLocation(path);
     }
     return path;
   }
 
-  /** A converter that also accepts a path in another user's directory. To be safe from symlink attacks, the command must read it as an {@code OpenedFile}, or act as that user. */
-  public static final class Anywhere implements ITypeConverter<Path> {
+  /**
+   * A converter that also accepts a path in another user's directory. To be safe from symlink
+   * attacks, the command must read it as an {@code SymlinkSafeFile}, or act as that user.
+   */
+  public static final class Unrestricted implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
-      if (Address.isUrl(text.strip())) {
+      if (DownloadUrl.isUrl(text.strip())) {
         throw new TypeConversionException("must be a local path, not a URL");
       }
       // An unset variable gives an empty path, which would mean the working directory.

@@ -2,7 +2,7 @@ package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.operations.backup.RecoveryKey;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,12 +19,14 @@ public final class RecoveryKeyOption {
       names = "--recovery-key",
       paramLabel = "KEYFILE",
       description = "File with the recovery key; - for standard input. Never use it at a branch.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path file;
 
-  /** Like {@link #read}, but the option must be given. 
- * @throws CommandFailure with {@code USAGE} if the option is absent or gives no valid key
- */
+  /**
+   * Like {@link #read}, but the option must be given.
+   *
+   * @throws CommandFailure with {@code USAGE} if the option is absent or gives no valid key
+   */
   public RecoveryKey require(InputStream input) throws IOException, CommandFailure {
     return read(input)
         .orElseThrow(
@@ -34,9 +36,13 @@ public final class RecoveryKeyOption {
                         + " printed"));
   }
 
-  /** Reads the recovery key, or returns empty if the option is absent. Error messages never contain the key. 
- * @throws CommandFailure with {@code USAGE} if the file has no valid key, or the argument is the key itself
- */
+  /**
+   * Reads the recovery key, or returns empty if the option is absent. Error messages never contain
+   * the key.
+   *
+   * @throws CommandFailure with {@code USAGE} if the file has no valid key, or the argument is the
+   *     key itself
+   */
   public Optional<RecoveryKey> read(InputStream input) throws IOException, CommandFailure {
     if (file == null) {
       return Optional.empty();
@@ -46,7 +52,7 @@ public final class RecoveryKeyOption {
           "--recovery-key: takes a file, not the key itself; use - to paste the key");
     }
     try (InputStream source =
-        file.toString().equals("-") ? input : OpenedFile.newInputStream(file)) {
+        file.toString().equals("-") ? input : SymlinkSafeFile.newInputStream(file)) {
       // Stop reading after the key's line, so that a pasted key needs no Ctrl-D.
       StringBuilder text = new StringBuilder();
       for (int next = source.read(); next >= 0 && text.length() < MAX_BYTES; next = source.read()) {

@@ -8,9 +8,11 @@ import java.util.Optional;
 /** One value of {@code --to}: {@code REGION} or {@code REGION=KEY}. */
 public record RegionAndKey(String region, String key) {
 
-  /** Parses {@code REGION[=KEY]}. The key defaults to {@link KeyChoice#DEFAULT}. 
- * @throws CommandFailure with {@code USAGE} if the region or the key is empty
- */
+  /**
+   * Parses {@code REGION[=KEY]}. The key defaults to {@link KeyChoice#DEFAULT}.
+   *
+   * @throws CommandFailure with {@code USAGE} if the region or the key is empty
+   */
   public static RegionAndKey parse(String text) throws CommandFailure {
     int equals = text.indexOf('=');
     String region = equals < 0 ? text : text.substring(0, equals);
@@ -21,9 +23,11 @@ public record RegionAndKey(String region, String key) {
     return new RegionAndKey(region, key);
   }
 
-  /** The value {@code all} or {@code all=KEY}, if there is one. 
- * @throws CommandFailure with {@code USAGE} if there are two different such values
- */
+  /**
+   * The value {@code all} or {@code all=KEY}, if there is one.
+   *
+   * @throws CommandFailure with {@code USAGE} if there are two different such values
+   */
   public static Optional<String> allIn(List<String> typed) throws CommandFailure {
     List<String> all =
         typed.stream()
@@ -36,9 +40,12 @@ public record RegionAndKey(String region, String key) {
     return all.stream().findFirst();
   }
 
-  /** Replaces {@code all} or {@code all=KEY} with one value for each region. A region that was typed with a key keeps that key. 
- * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
- */
+  /**
+   * Replaces {@code all} or {@code all=KEY} with one value for each region. A region that was typed
+   * with a key keeps that key.
+   *
+   * @throws CommandFailure with {@code USAGE} if the key after {@code all=} is empty
+   */
   public static List<String> expand(List<String> typed, String all, List<String> regions)
       throws CommandFailure {
     String key = all.contains("=") ? "=" + parse(all).key() : "";

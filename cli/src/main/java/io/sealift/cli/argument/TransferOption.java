@@ -2,7 +2,7 @@ package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.transfer.TransferOffer;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -18,26 +18,29 @@ public final class TransferOption {
               + " rule. compact: a patch against the older version; plain: skips only equal blocks;"
               + " auto: compact below 32 MB/s, else plain; full: all blocks, also those that the"
               + " region has. An export never gets a patch.")
-  private @Nullable Transfer transfer;
+  private @Nullable TransferMode transfer;
 
   /** The user's choice, as the API names it. */
   public Optional<String> word() {
-    return Optional.ofNullable(transfer).map(Transfer::word);
+    return Optional.ofNullable(transfer).map(TransferMode::word);
   }
 
   /** Returns the user's choice, or else the value in a coordinator's answer. */
-  public Transfer orThatOf(String word) {
+  public TransferMode orDefault(String word) {
     return transfer == null ? TransferOffer.transferOf(word) : transfer;
   }
 
-  /** Like {@link #orThatOf}, but enforces the cluster's setting. Only the client can do that for an export. 
- * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
- */
-  public Transfer within(String setting) throws CommandFailure {
-    Optional<String> refusal = orThatOf(setting).refusalUnder(TransferOffer.transferOf(setting));
+  /**
+   * Like {@link #orDefault}, but enforces the cluster's setting. Only the client can do that for an
+   * export.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
+   */
+  public TransferMode requireAllowedBy(String setting) throws CommandFailure {
+    Optional<String> refusal = orDefault(setting).refusalUnder(TransferOffer.transferOf(setting));
     if (refusal.isPresent()) {
       throw CommandFailure.refused("--transfer: " + refusal.get());
     }
-    return orThatOf(setting);
+    return orDefault(setting);
   }
 }

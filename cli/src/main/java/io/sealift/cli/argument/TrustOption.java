@@ -2,12 +2,12 @@ package io.sealift.cli.argument;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.client.trust.UntrustedImageException;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -27,21 +27,26 @@ public final class TrustOption {
   private @Nullable Path file;
 
   /** Checks an image before its first byte is read. */
-  public interface Check {
-/** Verifies the image against the typed name and the trust file, if any.
- * @throws UntrustedImageException if the digest does not match, or a required signature is missing
- */
+  public interface ImageVerifier {
+    /**
+     * Verifies the image against the typed name and the trust file, if any.
+     *
+     * @throws UntrustedImageException if the digest does not match, or a required signature is
+     *     missing
+     */
     void require(String typed, ImageJson image) throws UntrustedImageException;
   }
 
   /**
    * Reads the file now, so that a mistake is refused before any request. Without the option, the
-   * result checks only the digest. 
- * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public SSH keys
- */
-  public Check open(Notes notes) throws IOException, CommandFailure {
+   * result checks only the digest.
+   *
+   * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public
+   *     SSH keys
+   */
+  public ImageVerifier open(UserMessages notes) throws IOException, CommandFailure {
     if (file != null) {
-      RootPaths.requireSafeContent(file);
+      RootPathChecks.requireSafeContent(file);
     }
     Optional<TrustFile> trust = file == null ? Optional.empty() : Optional.of(TrustFile.read(file));
     return (typed, image) -> {

@@ -6,7 +6,7 @@ import io.sealift.client.ClusterFinder;
 import io.sealift.client.ClusterSource;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.site.SavedSites;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.SessionJson;
@@ -32,9 +32,11 @@ public abstract class ClientCommand extends TerminalCommand {
 
   @Mixin private ClientOptions options = new ClientOptions();
 
-/** Runs the command against the cluster.
- * @throws CommandFailure to end the command with the failure's message and exit code
- */
+  /**
+   * Runs the command against the cluster.
+   *
+   * @throws CommandFailure to end the command with the failure's message and exit code
+   */
   protected abstract void run(ApiClient client)
       throws IOException, InterruptedException, CommandFailure;
 
@@ -77,7 +79,7 @@ public abstract class ClientCommand extends TerminalCommand {
                         .filter(ClientCommand::isAccount))
             .distinct()
             .toList();
-    if (owners.size() != 1 || owners.get(0).isEmpty() || overseer(client).isEmpty()) {
+    if (owners.size() != 1 || owners.get(0).isEmpty() || administratorAccount(client).isEmpty()) {
       return Optional.empty();
     }
     spec().findOption(Remedy.ACCOUNT).setValue(owners.get(0).orElseThrow());
@@ -85,23 +87,28 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /** Returns the user's account, if the user is an administrator and has not named an account. */
-  protected final Optional<AccountId> overseer(ApiClient client)
+  protected final Optional<AccountId> administratorAccount(ApiClient client)
       throws IOException, InterruptedException {
     if (program().account().isPresent()) {
       return Optional.empty();
     }
     SessionJson session = client.call(AccountApi.GET_SESSION);
-    return session.role().is(AccountRole.ADMINISTRATOR) ? Optional.of(session.accountId()) : Optional.empty();
+    return session.role().is(AccountRole.ADMINISTRATOR)
+        ? Optional.of(session.accountId())
+        : Optional.empty();
   }
 
-  /** Returns the barrier that waits for the sites. A command that changes their images or access rights must wait on it before it exits. */
-  protected final SiteBarrier sites() {
-    return new SiteBarrier(new SavedSites(api.orElseThrow(), environment()), notes());
+  /**
+   * Returns the barrier that waits for the sites. A command that changes their images or access
+   * rights must wait on it before it exits.
+   */
+  protected final SiteSyncBarrier sites() {
+    return new SiteSyncBarrier(new SavedSites(api.orElseThrow(), environment()), notes());
   }
 
   /** The sites that this host has saved for the client's access key. */
-  protected final Sites hostSites(ApiClient client) {
-    return new Sites(client, environment(), notes());
+  protected final SiteRequestRouter hostSites(ApiClient client) {
+    return new SiteRequestRouter(client, environment(), notes());
   }
 
   /** Where the cluster's address comes from, as {@code context berlin}. */
@@ -123,7 +130,10 @@ public abstract class ClientCommand extends TerminalCommand {
         : Optional.empty();
   }
 
-  /** Returns the web console's URL. A trial cluster serves it without TLS, to avoid browser warnings. */
+  /**
+   * Returns the web console's URL. A trial cluster serves it without TLS, to avoid browser
+   * warnings.
+   */
   protected final URI consoleAddress() {
     return console;
   }

@@ -1,6 +1,6 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.security.signature.AccessKey;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of every command that works with a cluster. */
-public final class ClientOptions implements ProgramName.TrialOption {
+public final class ClientOptions implements CommandHints.TrialOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
@@ -27,7 +27,10 @@ public final class ClientOptions implements ProgramName.TrialOption {
 
   private Optional<Path> trial = Optional.empty();
 
-  /** Finds the cluster that the command works with. Prints a note while it waits for the cluster to start. */
+  /**
+   * Finds the cluster that the command works with. Prints a note while it waits for the cluster to
+   * start.
+   */
   ClusterFinder.Cluster cluster(Map<String, String> environment, Consumer<String> notes)
       throws CommandFailure, InterruptedException {
     ClusterFinder.Cluster found =
@@ -42,9 +45,12 @@ public final class ClientOptions implements ProgramName.TrialOption {
     return trial;
   }
 
-  /** Finds the access key alone, for commands that call no coordinator. 
- * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown context
- */
+  /**
+   * Finds the access key alone, for commands that call no coordinator.
+   *
+   * @throws CommandFailure with {@code USAGE} if no key is set, or {@code NOT_FOUND} for an unknown
+   *     context
+   */
   public AccessKey accessKey(Map<String, String> environment)
       throws CommandFailure, InterruptedException {
     return new ClusterFinder(environment)

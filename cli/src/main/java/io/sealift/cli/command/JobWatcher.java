@@ -7,9 +7,9 @@ import static io.sealift.protocol.api.TargetStateName.CREATE_FAILED;
 import static io.sealift.protocol.api.TargetStateName.CREATING;
 import static io.sealift.protocol.api.TargetStateName.PAUSED;
 
-import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.Waits;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
@@ -18,12 +18,12 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobWait;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -49,11 +49,11 @@ public final class JobWatcher {
 
   private final ApiClient client;
   private final String jobId;
-  private final ProgramName program;
-  private final Waits waits;
+  private final CommandHints program;
+  private final WaitReasonTracker waits;
 
   /** Follows the job through this client, and tells {@code waits} what the job waits for. */
-  public JobWatcher(ApiClient client, String jobId, Waits waits, ProgramName program) {
+  public JobWatcher(ApiClient client, String jobId, WaitReasonTracker waits, CommandHints program) {
     this.program = program;
     this.waits = waits;
     this.client = client.withTimeout(TIMEOUT);
@@ -61,12 +61,14 @@ public final class JobWatcher {
   }
 
   /** Returns the job once it has ended. */
-  public JobJson untilEnd(ProgressDisplay display) throws IOException, InterruptedException {
-    return untilEnd(display, region -> true);
+  public JobJson awaitEnd(ProgressDisplay display) throws IOException, InterruptedException {
+    return awaitEnd(display, region -> true);
   }
 
-  /** Waits for the job's targets in the given regions, and returns the job reduced to these targets. */
-  public JobJson untilEnd(ProgressDisplay display, Predicate<String> regions)
+  /**
+   * Waits for the job's targets in the given regions, and returns the job reduced to these targets.
+   */
+  public JobJson awaitEnd(ProgressDisplay display, Predicate<String> regions)
       throws IOException, InterruptedException {
     Set<String> told = new HashSet<>();
     while (true) {
@@ -85,7 +87,10 @@ public final class JobWatcher {
     }
   }
 
-  /** Whether a waiting reason includes an address or a time, and so is too long for the progress bar. */
+  /**
+   * Whether a waiting reason includes an address or a time, and so is too long for the progress
+   * bar.
+   */
   private static boolean needsOwnLine(FailureJson reason) {
     return reason
         .code()
@@ -97,8 +102,8 @@ public final class JobWatcher {
   }
 
   /** Returns the job once its first target is not waiting any more, or the job has ended. */
-  public JobJson untilStarted() throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.POLL);
+  public JobJson awaitStart() throws IOException, InterruptedException {
+    RetryLoop retries = new RetryLoop(Backoff.POLL);
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);
@@ -132,7 +137,7 @@ public final class JobWatcher {
         : target
             .waitingReason()
             .map(FailureJson::message)
-            .orElse(Wording.constant(target.state().text()) + waitsFor(target));
+            .orElse(DisplayText.constant(target.state().text()) + waitsFor(target));
   }
 
   private static JobJson part(JobJson job, Predicate<String> regions) {
@@ -146,10 +151,10 @@ public final class JobWatcher {
       return part;
     }
     if (targets.stream().allMatch(target -> target.state().is(AVAILABLE))) {
-      return part.withState(Open.of(JobState.SUCCEEDED));
+      return part.withState(OpenEnum.of(JobState.SUCCEEDED));
     }
     boolean isCancelled = targets.stream().allMatch(target -> target.state().is(CANCELLED));
-    return part.withState(Open.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
+    return part.withState(OpenEnum.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
   }
 
   public static boolean hasEnded(JobJson job) {
@@ -196,10 +201,10 @@ public final class JobWatcher {
     if (target.waitingReason().isEmpty()) {
       return target.queuePlace().map(" (place %d)"::formatted).orElse("");
     }
-    Open<FailureCode> code = target.waitingReason().get().code();
+    OpenEnum<FailureCode> code = target.waitingReason().get().code();
     return code.is(FailureCode.NOT_AT_HUB) && target.via().isPresent()
         ? " (for hub %s)".formatted(target.via().get())
-        : " (waits: %s)".formatted(Wording.constant(code.text()));
+        : " (waits: %s)".formatted(DisplayText.constant(code.text()));
   }
 
   private static void show(TargetJson target, ProgressDisplay display) {

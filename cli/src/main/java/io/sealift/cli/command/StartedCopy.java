@@ -7,7 +7,7 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.AcceptedJob;
 import io.sealift.protocol.api.JobApi.AcceptedTarget;
 import io.sealift.protocol.api.JobJson;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyRequestBuilder;
@@ -35,7 +35,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
   /** Sends the request unchanged, without joining running jobs. */
-  public static StartedCopy exactly(ApiClient client, CopyRequest request)
+  public static StartedCopy submit(ApiClient client, CopyRequest request)
       throws IOException, InterruptedException {
     return new StartedCopy(client.call(JobApi.CREATE_JOB, request), Map.of());
   }
@@ -43,16 +43,17 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
   /**
    * Sends a request without the targets that running jobs make already.
    *
-   * @param name the name of the copies 
- * @throws RestFailure with {@code COPY_RUNNING} if a running job makes the copy under another name
- */
-  public static StartedCopy joining(ApiClient client, CopyRequest request, String name)
+   * @param name the name of the copies
+   * @throws RestFailure with {@code COPY_RUNNING} if a running job makes the copy under another
+   *     name
+   */
+  public static StartedCopy submitOrJoin(ApiClient client, CopyRequest request, String name)
       throws IOException, InterruptedException {
     try {
-      return exactly(client, request);
+      return submit(client, request);
     } catch (RestFailure e) {
       Matcher target = TARGET.matcher(e.field());
-      if (!e.is(Reason.COPY_RUNNING) || !target.matches()) {
+      if (!e.is(RefusalReason.COPY_RUNNING) || !target.matches()) {
         throw e;
       }
       JobJson job = client.call(JobApi.GET_JOB.of(e.jobId()));
@@ -64,7 +65,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
       StartedCopy others =
           rest.isEmpty()
               ? new StartedCopy(new AcceptedJob(job.jobId(), List.of()), Map.of())
-              : joining(client, CopyRequestBuilder.from(request).withTargets(rest), name);
+              : submitOrJoin(client, CopyRequestBuilder.from(request).withTargets(rest), name);
       return others.join(job, region);
     }
   }

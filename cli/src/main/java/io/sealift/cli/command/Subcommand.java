@@ -1,7 +1,7 @@
 package io.sealift.cli.command;
 
-import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.ProgramName;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import java.io.BufferedInputStream;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
 
 /** A command with a result, the option {@code --json}, an environment and an input. */
 public abstract class Subcommand implements Callable<Integer> {
-  @Mixin protected final Printout printout = new Printout();
+  @Mixin protected final CommandOutput printout = new CommandOutput();
   @Spec private CommandSpec spec = CommandSpec.create();
   private Map<String, String> environment = Map.of();
   private InputStream input = InputStream.nullInputStream();
@@ -34,9 +34,12 @@ public abstract class Subcommand implements Callable<Integer> {
     tree.getSubcommands().values().forEach(each -> connect(each, environment, input));
   }
 
-  /** Runs the command. After a normal return, the exit code is 0 unless {@link #exitWith} has set another. 
- * @throws CommandFailure to end the command with the failure's message and exit code
- */
+  /**
+   * Runs the command. After a normal return, the exit code is 0 unless {@link #exitWith} has set
+   * another.
+   *
+   * @throws CommandFailure to end the command with the failure's message and exit code
+   */
   protected abstract void run() throws IOException, InterruptedException, CommandFailure;
 
   @Override
@@ -73,7 +76,7 @@ public abstract class Subcommand implements Callable<Integer> {
   }
 
   /** Writes command lines that the user can paste. */
-  protected final ProgramName program() {
+  protected final CommandHints program() {
     return printout.program();
   }
 

@@ -5,16 +5,16 @@ import io.sealift.cli.terminal.ProgressBars;
 import io.sealift.cli.terminal.ProgressLines;
 import io.sealift.cli.terminal.TerminalWidth;
 import io.sealift.cli.terminal.TimeLimit;
-import io.sealift.cli.terminal.Waits;
-import io.sealift.client.download.Address;
+import io.sealift.cli.terminal.WaitReasonTracker;
+import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi.ImageFound;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.schedule.MonotonicClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * A command that shows progress and can be interrupted. Its failures end in one line, by {@link
- * CommandFailures}.
+ * CommandErrorHandler}.
  */
 public abstract class TerminalCommand extends Subcommand {
 
@@ -34,7 +34,7 @@ public abstract class TerminalCommand extends Subcommand {
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
   @SuppressWarnings("this-escape") // Waits only keeps the reference until the command runs.
-  private final Waits waits = new Waits(this::tell);
+  private final WaitReasonTracker waits = new WaitReasonTracker(this::tell);
 
   private String advice = "";
   private ProgressDisplay display = ProgressDisplay.SILENT;
@@ -49,28 +49,32 @@ public abstract class TerminalCommand extends Subcommand {
       try (limit) {
         return super.call();
       } catch (IOException | InterruptedException | CommandFailure e) {
-        // Report inside the try block: after a signal, the process exits as soon as GracefulStop is closed.
+        // Report inside the try block: after a signal, the process exits as soon as GracefulStop is
+        // closed.
         Exception problem =
             stop.isRequested()
                 ? new InterruptedException()
                 : limit.isOver() ? waits.timedOut(timeout().orElseThrow()) : e;
-        int exitCode = CommandFailures.report(problem, spec().commandLine());
+        int exitCode = CommandErrorHandler.report(problem, spec().commandLine());
         if (!advice.isEmpty()) {
-          CommandFailures.print(err(), advice);
+          CommandErrorHandler.print(err(), advice);
         }
         return exitCode;
       }
     }
   }
 
-  /** Marks the command as resumable: from now on, a failure also prints the command line that continues the work. */
+  /**
+   * Marks the command as resumable: from now on, a failure also prints the command line that
+   * continues the work.
+   */
   protected final void resumable() {
     advice =
         Stream.concat(
                 Stream.of(spec().root().name()),
                 spec().commandLine().getParseResult().originalArgs().stream())
-            .map(Address::withoutSecrets)
-            .map(ShellWord::quoted)
+            .map(DownloadUrl::withoutSecrets)
+            .map(ShellQuoting::quoted)
             .collect(Collectors.joining(" ", "to continue: ", ""));
   }
 
@@ -84,7 +88,7 @@ public abstract class TerminalCommand extends Subcommand {
     return Optional.empty();
   }
 
-  protected final Waits waits() {
+  protected final WaitReasonTracker waits() {
     return waits;
   }
 
@@ -100,7 +104,7 @@ public abstract class TerminalCommand extends Subcommand {
     display =
         isTerminal(environment())
             ? new ProgressBars(err())
-            : new ProgressLines(err(), new SteadyClock());
+            : new ProgressLines(err(), new MonotonicClock());
     return display;
   }
 
@@ -117,15 +121,18 @@ public abstract class TerminalCommand extends Subcommand {
   }
 
   /** Returns a sink for notes and warnings on standard error. */
-  protected final Notes notes() {
-    return new Notes(this::note, this::tell);
+  protected final UserMessages notes() {
+    return new UserMessages(this::note, this::tell);
   }
 
-  /** Prints a line on standard error even with {@code --json}, so that a CI log shows why the command waits. */
+  /**
+   * Prints a line on standard error even with {@code --json}, so that a CI log shows why the
+   * command waits.
+   */
   private void tell(String line) {
     display.note(
         () -> {
-          err().println(ForeignText.printable(line));
+          err().println(TextSanitizer.printable(line));
           err().flush();
         });
   }

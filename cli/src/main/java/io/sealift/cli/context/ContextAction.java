@@ -23,7 +23,7 @@ public abstract class ContextAction extends Subcommand {
       SavedContexts.of(environment()).use(name);
       printout.result(Map.of("context", name));
       printout.line("now using " + name);
-      new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
+      new ClusterFinder(environment()).overrideWarning(name).ifPresent(printout::line);
     }
   }
 

@@ -1,9 +1,9 @@
 package io.sealift.cli.context;
 
 import io.sealift.cli.command.Subcommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiPath;
+import io.sealift.client.ApiConnectionDiagnosis;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.ClusterFinder;
 import io.sealift.client.RestFailure;
@@ -14,7 +14,7 @@ import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.ClusterSockets;
+import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
 import java.io.Console;
 import java.io.IOException;
@@ -89,11 +89,12 @@ public final class LoginCommand extends Subcommand {
     printout.result(new Saved(name, endpoint.toString(), account, session.role().text()));
     printout.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
-    new ClusterFinder(environment()).overriding(name).ifPresent(printout::line);
+    new ClusterFinder(environment()).overrideWarning(name).ifPresent(printout::line);
     session
         .scope()
         .ifPresent(
-            scope -> printout.line("This access key can only %s.".formatted(Wording.scope(scope))));
+            scope ->
+                printout.line("This access key can only %s.".formatted(DisplayText.scope(scope))));
     replaced.ifPresent(
         id ->
             printout.line(
@@ -132,7 +133,7 @@ public final class LoginCommand extends Subcommand {
       throws IOException, InterruptedException {
     Optional<SSLSocketFactory> trust =
         trusted.isPresent()
-            ? Optional.of(new ClusterSockets(Pem.certificates(trusted.get())))
+            ? Optional.of(new ClusterSocketFactory(Pem.certificates(trusted.get())))
             : Optional.empty();
     try {
       SiteApi.StatusJson unused =
@@ -142,7 +143,7 @@ public final class LoginCommand extends Subcommand {
     } catch (RestFailure e) {
       // A server answers. The next request shows whether it accepts the access key.
     } catch (IOException e) {
-      ApiPath.requireGood(endpoint, environment(), e);
+      ApiConnectionDiagnosis.requireNoFault(endpoint, environment(), e);
       throw e;
     }
   }

@@ -3,14 +3,14 @@ package io.sealift.cli.context;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.backup.BackupTable;
 import io.sealift.cli.command.region.LinkTable;
-import io.sealift.cli.command.region.StoreAndKeys;
-import io.sealift.cli.terminal.ProblemLines;
-import io.sealift.cli.terminal.ProgramLines;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.command.region.RegionHealthText;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.ProblemFormatter;
+import io.sealift.cli.terminal.ReleaseSummary;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ExitCode;
-import io.sealift.model.Counted;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.Plurals;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.AccountRole;
@@ -96,7 +96,7 @@ public final class StatusCommand extends ClientCommand {
   }
 
   private void printPrograms(RegionApi.RegionsJson cluster) {
-    ProgramLines programs = new ProgramLines();
+    ReleaseSummary programs = new ReleaseSummary();
     cluster.regions().forEach(site -> programs.add(site.region().value(), site.program()));
     programs.ofSites(cluster.program(), printout.columns()).forEach(printout::line);
   }
@@ -105,12 +105,12 @@ public final class StatusCommand extends ClientCommand {
     String rights =
         session
             .scope()
-            .map(scope -> "this key may only " + Wording.scope(scope))
-            .orElse(Wording.constant(session.role()));
+            .map(scope -> "this key may only " + DisplayText.scope(scope))
+            .orElse(DisplayText.constant(session.role()));
     printout.line("Account   %s (%s)".formatted(session.accountId(), rights));
     session
         .keyExpiresAt()
-        .ifPresent(end -> printout.line("Expires   " + Wording.expiry(end, Instant.now())));
+        .ifPresent(end -> printout.line("Expires   " + DisplayText.expiry(end, Instant.now())));
   }
 
   private void printWork(int jobs, int operations) {
@@ -122,7 +122,7 @@ public final class StatusCommand extends ClientCommand {
     if (operations > 0) {
       printout.line(
           "Pending   %s; see: %s"
-              .formatted(Counted.of(operations, "operation"), program().command("operation list")));
+              .formatted(Plurals.of(operations, "operation"), program().command("operation list")));
     }
   }
 
@@ -133,16 +133,16 @@ public final class StatusCommand extends ClientCommand {
             + region
                 .lastSeenAt()
                 .filter(at -> region.agents() == 0)
-                .map(at -> " (seen %s)".formatted(Amounts.age(at, Instant.now())))
+                .map(at -> " (seen %s)".formatted(QuantityFormat.age(at, Instant.now())))
                 .orElse(""),
         String.valueOf(region.running()),
-        StoreAndKeys.store(region),
-        StoreAndKeys.keys(region),
-        StoreAndKeys.space(region, region.storeFreeBytes()));
+        RegionHealthText.store(region),
+        RegionHealthText.keys(region),
+        RegionHealthText.space(region, region.storeFreeBytes()));
   }
 
   private void print(Problem problem) {
     printout.line("");
-    ProblemLines.of(problem, program(), Instant.now()).forEach(printout::line);
+    ProblemFormatter.of(problem, program(), Instant.now()).forEach(printout::line);
   }
 }

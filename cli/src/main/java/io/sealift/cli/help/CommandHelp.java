@@ -127,13 +127,13 @@ public final class CommandHelp {
 
   /** Creates a command that only has subcommands. By itself it prints its help. */
   public static CommandLine group(String name, String description) {
-    CommandLine line = new CommandLine(new OnlyHelp());
+    CommandLine line = new CommandLine(new HelpOnlyCommand());
     line.getCommandSpec().name(name).usageMessage().description(description);
     return line;
   }
 
   @Command
-  private static final class OnlyHelp implements Callable<Integer> {
+  private static final class HelpOnlyCommand implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
 
     @Override

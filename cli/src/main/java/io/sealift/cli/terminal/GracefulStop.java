@@ -11,7 +11,9 @@ import org.slf4j.LoggerFactory;
  * command's thread, and the process ends after {@link #close}.
  */
 public final class GracefulStop implements AutoCloseable {
-  /** How long the shutdown hook waits for the command, which may be stuck in uninterruptible I/O. */
+  /**
+   * How long the shutdown hook waits for the command, which may be stuck in uninterruptible I/O.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private final Thread command = Thread.currentThread();
@@ -22,9 +24,11 @@ public final class GracefulStop implements AutoCloseable {
 
   private GracefulStop() {}
 
-  /** Installs a shutdown hook that interrupts the calling thread and waits for it.
- *
- * @throws InterruptedException if the JVM is already shutting down */
+  /**
+   * Installs a shutdown hook that interrupts the calling thread and waits for it.
+   *
+   * @throws InterruptedException if the JVM is already shutting down
+   */
   public static GracefulStop ofThisThread() throws InterruptedException {
     GracefulStop stop = new GracefulStop();
     try {
@@ -42,7 +46,8 @@ public final class GracefulStop implements AutoCloseable {
     }
     try {
       if (!ended.await(LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        // Create the logger lazily, because initializing logging takes longer than most commands run.
+        // Create the logger lazily, because initializing logging takes longer than most commands
+        // run.
         LoggerFactory.getLogger(GracefulStop.class)
             .atWarn()
             .log("the command does not stop; it may leave temporary files");

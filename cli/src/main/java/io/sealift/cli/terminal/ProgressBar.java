@@ -1,6 +1,6 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.client.report.Amounts;
+import io.sealift.client.report.QuantityFormat;
 import java.time.Duration;
 
 /** The progress of one task, as one line of a terminal. */
@@ -63,9 +63,9 @@ final class ProgressBar {
     String start =
         "%s%s  "
             .formatted(
-                TerminalWidth.shortened(name, nameWidth),
+                TerminalWidth.truncate(name, nameWidth),
                 " ".repeat(Math.max(0, nameWidth - name.length())));
-    return TerminalWidth.shortened(
+    return TerminalWidth.truncate(
         start + (isMoving() ? moving(columns - start.length(), now) : resting()), columns);
   }
 
@@ -76,14 +76,14 @@ final class ProgressBar {
   }
 
   private String resting() {
-    String words = Wording.constant(state);
+    String words = DisplayText.constant(state);
     if (state.equals("AVAILABLE")) {
       String whole = bytesDone > bytesAtStart ? "  " + wholePace() + "  " + elapsed(changedAt) : "";
-      return words + "  " + Amounts.bytes(bytesTotal) + whole;
+      return words + "  " + QuantityFormat.bytes(bytesTotal) + whole;
     }
     if (bytesDone > 0 && bytesTotal == 0) {
       return "%s %s %s"
-          .formatted(words, Amounts.bytes(bytesDone), pace(changedAt, markAt, markBytes));
+          .formatted(words, QuantityFormat.bytes(bytesDone), pace(changedAt, markAt, markBytes));
     }
     return bytesDone > 0 ? percent() + "%  " + words : words;
   }
@@ -111,13 +111,13 @@ final class ProgressBar {
   }
 
   private String elapsed(long now) {
-    return Amounts.duration(Duration.ofNanos(now - startedAt).toSeconds());
+    return QuantityFormat.duration(Duration.ofNanos(now - startedAt).toSeconds());
   }
 
   /** The rate since a time, or nothing when no bytes have moved. */
   private String pace(long now, long since, long bytesThen) {
     return bytesDone > bytesThen && now > since
-        ? Amounts.rate(bytesDone - bytesThen, Duration.ofNanos(now - since))
+        ? QuantityFormat.rate(bytesDone - bytesThen, Duration.ofNanos(now - since))
         : "";
   }
 
@@ -130,6 +130,8 @@ final class ProgressBar {
       return "";
     }
     double secondsPerByte = (now - markAt) / 1e9 / (bytesDone - markBytes);
-    return ", " + Amounts.duration(Math.round((bytesTotal - bytesDone) * secondsPerByte)) + " left";
+    return ", "
+        + QuantityFormat.duration(Math.round((bytesTotal - bytesDone) * secondsPerByte))
+        + " left";
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.cli.terminal;
 
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,10 +44,10 @@ public final class ProgressBars implements ProgressDisplay {
     ProgressBar bar = bars.get(work);
     boolean isNew = bar == null;
     if (bar == null) {
-      bar = new ProgressBar(ForeignText.printable(work), now, bytesDone);
+      bar = new ProgressBar(TextSanitizer.printable(work), now, bytesDone);
       bars.put(work, bar);
     }
-    bar.update(ForeignText.printable(state), bytesDone, bytesTotal, now);
+    bar.update(TextSanitizer.printable(state), bytesDone, bytesTotal, now);
     if (isNew || now - drawnAt >= REDRAW_NANOS) {
       draw(now);
     }

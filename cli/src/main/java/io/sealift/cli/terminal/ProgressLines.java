@@ -1,8 +1,8 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +21,7 @@ public final class ProgressLines implements ProgressDisplay {
   /** The longest gap between lines, because some CI systems kill a job after ten silent minutes. */
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
-  private final Map<String, Shown> shown = new LinkedHashMap<>();
+  private final Map<String, PrintedProgress> shown = new LinkedHashMap<>();
   private final PrintWriter out;
   private final InstantSource clock;
 
@@ -38,38 +38,41 @@ public final class ProgressLines implements ProgressDisplay {
   @Override
   public void report(String work, String state, long bytesDone, long bytesTotal) {
     Instant now = clock.instant();
-    Shown last = shown.get(work);
+    PrintedProgress last = shown.get(work);
     boolean complete = bytesDone == bytesTotal;
     if (last == null) {
-      shown.put(work, new Shown(state, now, now, bytesDone, complete));
+      shown.put(work, new PrintedProgress(state, now, now, bytesDone, complete));
       return;
     }
     if (!last.isOutdatedBy(state, bytesDone, complete, now)) {
       return;
     }
-    shown.put(work, new Shown(state, last.since, now, bytesDone, complete));
+    shown.put(work, new PrintedProgress(state, last.since, now, bytesDone, complete));
     String rate = "";
     // Omit the rate at 100 %, because the command then prints the overall rate.
     if (!complete && bytesDone > last.bytesDone) {
       long bytesPerSecond = perSecond(bytesDone - last.bytesDone, Duration.between(last.at, now));
       rate =
           bytesTotal == 0
-              ? "  %s  %s/s".formatted(Amounts.bytes(bytesDone), Amounts.bytes(bytesPerSecond))
+              ? "  %s  %s/s"
+                  .formatted(QuantityFormat.bytes(bytesDone), QuantityFormat.bytes(bytesPerSecond))
               : "  %s/s  %s left"
                   .formatted(
-                      Amounts.bytes(bytesPerSecond),
-                      Amounts.duration((bytesTotal - bytesDone) / bytesPerSecond));
+                      QuantityFormat.bytes(bytesPerSecond),
+                      QuantityFormat.duration((bytesTotal - bytesDone) / bytesPerSecond));
     }
     print(work, state, bytesDone, bytesTotal, rate);
   }
 
   private void print(String work, String state, long bytesDone, long bytesTotal, String rate) {
-    StringBuilder line = new StringBuilder(work).append(": ").append(Wording.constant(state));
+    StringBuilder line = new StringBuilder(work).append(": ").append(DisplayText.constant(state));
     if (bytesTotal > 0) {
       line.append("  ").append(100 * bytesDone / bytesTotal).append("%  ");
-      line.append(Amounts.bytes(bytesDone)).append(" of ").append(Amounts.bytes(bytesTotal));
+      line.append(QuantityFormat.bytes(bytesDone))
+          .append(" of ")
+          .append(QuantityFormat.bytes(bytesTotal));
     }
-    out.println(ForeignText.printable(line.append(rate).toString()));
+    out.println(TextSanitizer.printable(line.append(rate).toString()));
     out.flush();
   }
 
@@ -82,8 +85,12 @@ public final class ProgressLines implements ProgressDisplay {
     out.flush();
   }
 
-  /** A task's progress when it was last printed, or first reported. {@code since} is the task's start. */
-  private record Shown(String state, Instant since, Instant at, long bytesDone, boolean complete) {
+  /**
+   * A task's progress when it was last printed, or first reported. {@code since} is the task's
+   * start.
+   */
+  private record PrintedProgress(
+      String state, Instant since, Instant at, long bytesDone, boolean complete) {
     boolean isOutdatedBy(String newState, long newBytes, boolean isComplete, Instant now) {
       Duration age = Duration.between(since, at);
       if (age.isZero()) {

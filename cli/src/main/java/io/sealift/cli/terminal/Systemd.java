@@ -13,16 +13,20 @@ import java.util.List;
 public final class Systemd {
   private Systemd() {}
 
-  /** Sets the line that {@code systemctl status} shows. Call it only when the line changes. 
- * @throws IllegalStateException if {@code systemd-notify} cannot be started
- */
+  /**
+   * Sets the line that {@code systemctl status} shows. Call it only when the line changes.
+   *
+   * @throws IllegalStateException if {@code systemd-notify} cannot be started
+   */
   public static void status(String line) {
     send(line, List.of());
   }
 
-  /** Sets the status line and signals readiness, so that dependent units start.
- *
- * @throws IllegalStateException if {@code systemd-notify} cannot be started */
+  /**
+   * Sets the status line and signals readiness, so that dependent units start.
+   *
+   * @throws IllegalStateException if {@code systemd-notify} cannot be started
+   */
   public static void ready(String line) {
     send(line, List.of("--ready"));
   }

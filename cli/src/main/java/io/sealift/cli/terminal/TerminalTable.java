@@ -1,6 +1,6 @@
 package io.sealift.cli.terminal;
 
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -54,14 +54,16 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
   private Stream<String> lines(List<String> row, int[] widths) {
     List<List<String>> cells = new ArrayList<>();
     for (int column = 0; column < widths.length; column++) {
-      String cell = ForeignText.printable(row.get(column));
+      String cell = TextSanitizer.printable(row.get(column));
       cells.add(isLongName(column, cell) ? List.of(cell) : wrapped(cell, widths[column]));
     }
     return IntStream.range(0, cells.stream().mapToInt(List::size).max().orElse(0))
         .mapToObj(number -> line(cells, number, widths));
   }
 
-  /** Returns the columns that identify a row in a split table: the first, and one more if needed. */
+  /**
+   * Returns the columns that identify a row in a split table: the first, and one more if needed.
+   */
   private IntStream keys() {
     return IntStream.concat(
         IntStream.of(0),
@@ -102,7 +104,7 @@ public record TerminalTable(List<String> head, List<List<String>> rows) {
   /** The cells that decide a column's width. */
   private Stream<String> cells(int column) {
     return Stream.concat(Stream.of(head), rows.stream())
-        .map(row -> ForeignText.printable(row.get(column)))
+        .map(row -> TextSanitizer.printable(row.get(column)))
         .filter(cell -> !isLongName(column, cell));
   }
 

@@ -43,7 +43,7 @@ public final class TerminalWidth implements IntSupplier {
   }
 
   /** Returns the text, or its beginning with "…", in at most this number of columns. */
-  public static String shortened(String text, int columns) {
+  public static String truncate(String text, int columns) {
     if (of(text) <= columns) {
       return text;
     }

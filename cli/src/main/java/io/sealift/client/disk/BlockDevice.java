@@ -67,7 +67,10 @@ public final class BlockDevice {
     return Optional.empty();
   }
 
-  /** Reads the device's read-only flag. Opening it is no test, because Linux refuses only the writes. */
+  /**
+   * Reads the device's read-only flag. Opening it is no test, because Linux refuses only the
+   * writes.
+   */
   static boolean isReadOnly(Path device) throws IOException {
     Path flag = STATISTICS.resolve(number(device) + "/ro");
     return Files.exists(flag) && Files.readString(flag).startsWith("1");

@@ -20,7 +20,10 @@ final class DataExtents implements AutoCloseable {
   private static final int ENXIO = 6;
   private static final int UNKNOWN = -1;
 
-  /** Files up to this size are read whole, which is faster than loading the native library to find their holes. */
+  /**
+   * Files up to this size are read whole, which is faster than loading the native library to find
+   * their holes.
+   */
   private static final long SMALL_BYTES = 16 << 20;
 
   private final int descriptor;

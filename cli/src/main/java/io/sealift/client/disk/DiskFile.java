@@ -67,7 +67,7 @@ public final class DiskFile implements LocalDisk {
   }
 
   @Override
-  public String shown() {
+  public String displayName() {
     return path.toString();
   }
 

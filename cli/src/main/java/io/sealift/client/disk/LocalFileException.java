@@ -14,12 +14,18 @@ public sealed class LocalFileException extends IOException {
     super(message, cause);
   }
 
-  /** Wraps this exception as {@code FILE_REFUSED} for the transfer code that is shared with agents. {@link #of} unwraps it. */
+  /**
+   * Wraps this exception as {@code FILE_REFUSED} for the transfer code that is shared with agents.
+   * {@link #of} unwraps it.
+   */
   public FailureException asFailure() {
     return new FailureException(FailureCode.FILE_REFUSED, String.valueOf(getMessage()), this);
   }
 
-  /** Unwraps the local file error behind a failure. Any other failure becomes a plain, retryable {@link IOException}. */
+  /**
+   * Unwraps the local file error behind a failure. Any other failure becomes a plain, retryable
+   * {@link IOException}.
+   */
   public static IOException of(FailureException failure) {
     return failure.getCause() instanceof LocalFileException local
         ? local

@@ -7,7 +7,7 @@ import io.sealift.client.nbd.NbdClient;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -37,7 +37,10 @@ public final class NbdSnapshot implements LocalDisk {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
 
-  /** The wait before the final check. When libvirt aborts a backup job, its export briefly serves the live disk before it closes. */
+  /**
+   * The wait before the final check. When libvirt aborts a backup job, its export briefly serves
+   * the live disk before it closes.
+   */
   private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
 
   private static final int READ_BYTES = 1 << 20;
@@ -93,7 +96,7 @@ public final class NbdSnapshot implements LocalDisk {
   }
 
   private NbdClient connect() throws IOException {
-    try (OpenedFile socket = OpenedFile.of(address.socket())) {
+    try (SymlinkSafeFile socket = SymlinkSafeFile.of(address.socket())) {
       channel.connect(UnixDomainSocketAddress.of(socket.path()));
     } catch (IOException e) {
       throw new IOException(
@@ -141,7 +144,7 @@ public final class NbdSnapshot implements LocalDisk {
   }
 
   @Override
-  public String shown() {
+  public String displayName() {
     return address.toString();
   }
 

@@ -36,7 +36,7 @@ public final class OutputDevice implements AutoCloseable {
    * @throws LocalFileException.InUse if a VM, a file system or another program holds it
    */
   public static OutputDevice open(Path path) throws IOException {
-    VmLock.requireUnused(path);
+    QemuImageLock.requireUnused(path);
     if (BlockDevice.isReadOnly(path)) {
       throw new LocalFileException("%s is read-only; choose another output".formatted(path));
     }
@@ -56,7 +56,7 @@ public final class OutputDevice implements AutoCloseable {
   private static int claim(Path path) {
     int descriptor = Libc.open(path.toString(), READ_WRITE_EXCLUSIVE | Libc.CLOSE_ON_EXEC);
     try {
-      VmLock.hold(descriptor);
+      QemuImageLock.hold(descriptor);
       return descriptor;
     } catch (LastErrorException e) {
       Libc.close(descriptor);
@@ -72,9 +72,12 @@ public final class OutputDevice implements AutoCloseable {
     return channel.size();
   }
 
-  /** Writes a block only if the device's content differs, so that unchanged blocks stay shared with the volume's snapshots. 
- * @throws LocalFileException if the device refuses the write; a failed read is ignored
- */
+  /**
+   * Writes a block only if the device's content differs, so that unchanged blocks stay shared with
+   * the volume's snapshots.
+   *
+   * @throws LocalFileException if the device refuses the write; a failed read is ignored
+   */
   public void update(ByteBuffer block, long position) throws LocalFileException {
     ByteBuffer present = ByteBuffer.allocate(block.remaining());
     try {
@@ -90,9 +93,10 @@ public final class OutputDevice implements AutoCloseable {
 
   /**
    * Fills the bytes from {@code start} to before {@code end} with zeros. A thin volume may free
-   * them. 
- * @throws LocalFileException if the device can neither punch a hole nor write the zeros
- */
+   * them.
+   *
+   * @throws LocalFileException if the device can neither punch a hole nor write the zeros
+   */
   public void erase(long start, long end) throws LocalFileException {
     try {
       // Hole punching fails unless the device guarantees to read back zeros.
@@ -115,9 +119,11 @@ public final class OutputDevice implements AutoCloseable {
     }
   }
 
-/** Flushes all writes to the device.
- * @throws LocalFileException if the device cannot make them durable
- */
+  /**
+   * Flushes all writes to the device.
+   *
+   * @throws LocalFileException if the device cannot make them durable
+   */
   public void sync() throws LocalFileException {
     try {
       channel.force(true);

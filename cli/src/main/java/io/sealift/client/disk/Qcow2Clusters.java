@@ -13,9 +13,10 @@ import java.util.List;
 
 /**
  * The uncompressed clusters of a qcow2 file, at their places on its disk. Everything else reads as
- * zeros, also a backing file and damage. So these bytes are only candidates: the caller must verify each block's hash. Opens no other file. Safe for use by as many threads as its file.
+ * zeros, also a backing file and damage. So these bytes are only candidates: the caller must verify
+ * each block's hash. Opens no other file. Safe for use by as many threads as its file.
  */
-public final class Qcow2Clusters implements FileDisk.Bytes {
+public final class Qcow2Clusters implements FileDisk.SparseFile {
   private static final int HEADER_BYTES = 48;
   private static final int MIN_CLUSTER_BITS = 9;
   private static final int MAX_CLUSTER_BITS = 21;
@@ -26,22 +27,27 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
   private static final int MAX_TABLES = 1 << 20;
   private static final int MAX_RUNS = 1 << 20;
 
-  private final FileDisk.Bytes file;
+  private final FileDisk.SparseFile file;
   private final long sizeBytes;
-  private final List<Run> runs = new ArrayList<>();
+  private final List<Extent> runs = new ArrayList<>();
 
-  /** A range of the virtual disk that is contiguous in the file. Its file offset is {@code start + shift}. */
-  private record Run(long start, long end, long shift) {}
+  /**
+   * A range of the virtual disk that is contiguous in the file. Its file offset is {@code start +
+   * shift}.
+   */
+  private record Extent(long start, long end, long shift) {}
 
-  private Qcow2Clusters(FileDisk.Bytes file, long sizeBytes) {
+  private Qcow2Clusters(FileDisk.SparseFile file, long sizeBytes) {
     this.file = file;
     this.sizeBytes = sizeBytes;
   }
 
-  /** Reads the tables of a qcow2 file. Returns any other file as it is. 
- * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
- */
-  public static FileDisk.Bytes of(FileDisk.Bytes file) throws FailureException {
+  /**
+   * Reads the tables of a qcow2 file. Returns any other file as it is.
+   *
+   * @throws FailureException with {@code FILE_REFUSED} if the file cannot be read
+   */
+  public static FileDisk.SparseFile of(FileDisk.SparseFile file) throws FailureException {
     ByteBuffer header = range(file, 0, HEADER_BYTES);
     if (!header.hasRemaining() || header.getInt(0) != Qcow2Layout.MAGIC) {
       return file;
@@ -58,7 +64,7 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
   }
 
   /** Returns no bytes for a range outside the file. */
-  private static ByteBuffer range(FileDisk.Bytes file, long position, int length)
+  private static ByteBuffer range(FileDisk.SparseFile file, long position, int length)
       throws FailureException {
     if (position < 0 || position > file.sizeBytes() - length) {
       return ByteBuffer.allocate(0);
@@ -87,29 +93,29 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
       long entry = l2.getLong();
       long offset = entry & OFFSET_MASK;
       if ((entry & COMPRESSED_OR_ZERO) == 0 && offset != 0 && offset < file.sizeBytes()) {
-        add(new Run(at, at + Math.min(clusterBytes, file.sizeBytes() - offset), offset - at));
+        add(new Extent(at, at + Math.min(clusterBytes, file.sizeBytes() - offset), offset - at));
         added++;
       }
     }
     return added;
   }
 
-  private void add(Run run) {
+  private void add(Extent run) {
     int last = runs.size() - 1;
     if (last >= 0 && runs.get(last).end() == run.start() && runs.get(last).shift() == run.shift()) {
-      runs.set(last, new Run(runs.get(last).start(), run.end(), run.shift()));
+      runs.set(last, new Extent(runs.get(last).start(), run.end(), run.shift()));
     } else {
       runs.add(run);
     }
   }
 
   /** Returns the first run that ends after this position, or an empty sentinel run. */
-  private Run runFrom(long position) {
+  private Extent runFrom(long position) {
     int found =
         Collections.binarySearch(
-            runs, new Run(0, position + 1, 0), Comparator.comparingLong(Run::end));
+            runs, new Extent(0, position + 1, 0), Comparator.comparingLong(Extent::end));
     int index = found >= 0 ? found : -found - 1;
-    return index < runs.size() ? runs.get(index) : new Run(Long.MAX_VALUE, Long.MAX_VALUE, 0);
+    return index < runs.size() ? runs.get(index) : new Extent(Long.MAX_VALUE, Long.MAX_VALUE, 0);
   }
 
   @Override
@@ -131,7 +137,7 @@ public final class Qcow2Clusters implements FileDisk.Bytes {
   public void read(long position, byte[] into, int offset, int length) throws FailureException {
     Arrays.fill(into, offset, offset + length, (byte) 0);
     long end = position + length;
-    for (Run run = runFrom(position); run.start() < end; run = runFrom(run.end())) {
+    for (Extent run = runFrom(position); run.start() < end; run = runFrom(run.end())) {
       long from = Math.max(position, run.start());
       file.read(
           from + run.shift(),

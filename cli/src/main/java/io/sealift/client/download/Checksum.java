@@ -2,7 +2,7 @@ package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -55,10 +55,10 @@ public record Checksum(String hex) {
   }
 
   /** Reads a file or a block device to its end, and returns its checksum of this algorithm. */
-  public Checksum actual(Path file, ProgressDisplay display)
+  public Checksum compute(Path file, ProgressDisplay display)
       throws IOException, InterruptedException {
     MessageDigest digest = newDigest();
-    try (OpenedFile opened = OpenedFile.of(file);
+    try (SymlinkSafeFile opened = SymlinkSafeFile.of(file);
         FileChannel channel = FileChannel.open(opened.path())) {
       long size = channel.size();
       ByteBuffer piece = ByteBuffer.allocate(1 << 20);
@@ -76,9 +76,9 @@ public record Checksum(String hex) {
   /**
    * Refuses a file with another checksum.
    *
-   * @param shown the file's name for the message 
- * @throws CommandFailure with {@code REFUSED} if the checksums differ
- */
+   * @param shown the file's name for the message
+   * @throws CommandFailure with {@code REFUSED} if the checksums differ
+   */
   public void require(Checksum actual, String shown) throws CommandFailure {
     if (!equals(actual)) {
       throw CommandFailure.refused(

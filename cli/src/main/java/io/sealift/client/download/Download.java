@@ -1,9 +1,9 @@
 package io.sealift.client.download;
 
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.net.http.HttpCall;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
@@ -36,7 +36,7 @@ public final class Download implements AutoCloseable {
   private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final int MAX_NAME = 150;
 
-  private final Address address;
+  private final DownloadUrl address;
   private final Optional<Checksum> expected;
   private final DownloadDirectory directory;
   private final WebClient web;
@@ -57,7 +57,7 @@ public final class Download implements AutoCloseable {
    * @param notes receives lines for people
    */
   public Download(
-      Address address,
+      DownloadUrl address,
       Optional<Checksum> expected,
       DownloadDirectory directory,
       WebClient web,
@@ -69,7 +69,8 @@ public final class Download implements AutoCloseable {
     this.web = web;
     this.maxBytes = maxBytes;
     this.notes = notes;
-    // A presigned URL's query changes each time, so omit it from the cache key if a checksum identifies the file.
+    // A presigned URL's query changes each time, so omit it from the cache key if a checksum
+    // identifies the file.
     String url = address.target().toString();
     this.entry =
         directory.entry(expected.isPresent() ? url.split("\\?", 2)[0] : "unchecked " + url);
@@ -81,9 +82,13 @@ public final class Download implements AutoCloseable {
     return entry.resolve(end.isEmpty() || end.startsWith(".") ? "download" + end : end);
   }
 
-  /** Downloads the missing bytes, and checks the checksum. A file with a wrong one is deleted. 
- * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410; {@code REFUSED} for a wrong checksum, an oversized file, denied access or a concurrent download; {@code FAILED} if retries or writes fail
- */
+  /**
+   * Downloads the missing bytes, and checks the checksum. A file with a wrong one is deleted.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410; {@code REFUSED} for a wrong
+   *     checksum, an oversized file, denied access or a concurrent download; {@code FAILED} if
+   *     retries or writes fail
+   */
   public void fetch(ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     lock = directory.lock(entry);
@@ -95,12 +100,12 @@ public final class Download implements AutoCloseable {
     if (expected.isEmpty()) {
       return;
     }
-    Checksum actual = expected.get().actual(file(), display);
+    Checksum actual = expected.get().compute(file(), display);
     if (!actual.equals(expected.get()) && isJoined) {
       notes.accept("download: the continued file has the wrong checksum; starting again");
       Files.delete(file());
       receive(display);
-      actual = expected.get().actual(file(), display);
+      actual = expected.get().compute(file(), display);
     }
     if (!actual.equals(expected.get())) {
       delete();
@@ -112,7 +117,8 @@ public final class Download implements AutoCloseable {
       throws IOException, InterruptedException, CommandFailure {
     long started = System.nanoTime();
     receivedBytes = 0;
-    try (PartialFile part = new PartialFile(file(), expected.map(Checksum::toString).orElse(""))) {
+    try (PartialDownload part =
+        new PartialDownload(file(), expected.map(Checksum::toString).orElse(""))) {
       isJoined = part.size() > 0;
       if (expected.isEmpty() || part.size() != part.total()) {
         long unused = web.repeat(address, part::size, () -> attempt(part, display));
@@ -135,12 +141,16 @@ public final class Download implements AutoCloseable {
           "Downloaded %s: %s"
               .formatted(
                   address,
-                  Amounts.moved(receivedBytes, Duration.ofNanos(System.nanoTime() - started))));
+                  QuantityFormat.moved(
+                      receivedBytes, Duration.ofNanos(System.nanoTime() - started))));
     }
   }
 
-  /** Makes one download attempt, resuming with a range request if possible. Returns the file's total size. */
-  private long attempt(PartialFile part, ProgressDisplay display)
+  /**
+   * Makes one download attempt, resuming with a range request if possible. Returns the file's total
+   * size.
+   */
+  private long attempt(PartialDownload part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     if (part.size() > 0 && (expected.isPresent() || !part.validator().isEmpty())) {
       // Asks again for the last known byte, so that the range is valid even if the file is already
@@ -161,7 +171,7 @@ public final class Download implements AutoCloseable {
         long total = continuedTotal(response, part);
         if (total >= 0) {
           isJoined = true;
-          notes.accept("download: continuing after " + Amounts.bytes(part.size()));
+          notes.accept("download: continuing after " + QuantityFormat.bytes(part.size()));
           return copy(response, 1, total, part, display);
         }
       }
@@ -172,7 +182,7 @@ public final class Download implements AutoCloseable {
   }
 
   /** The size of the file if the answer continues it, or -1. Some servers ignore If-Range. */
-  private long continuedTotal(HttpCall response, PartialFile part) {
+  private long continuedTotal(HttpCall response, PartialDownload part) {
     Matcher range = RANGE.matcher(response.header("Content-Range"));
     if (response.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
       return -1;
@@ -186,14 +196,17 @@ public final class Download implements AutoCloseable {
     return fits ? total : -1;
   }
 
-  /** Returns the validator for {@code If-Range}: a strong ETag, or else {@code Last-Modified}. A weak ETag does not guarantee equal bytes. */
+  /**
+   * Returns the validator for {@code If-Range}: a strong ETag, or else {@code Last-Modified}. A
+   * weak ETag does not guarantee equal bytes.
+   */
   private static String validator(HttpCall response) {
     String tag = response.header("ETag");
     String found = tag.isEmpty() || tag.startsWith("W/") ? response.header("Last-Modified") : tag;
     return found.matches("[ -~]{1,500}") ? found : "";
   }
 
-  private long fromStart(HttpCall response, PartialFile part, ProgressDisplay display)
+  private long fromStart(HttpCall response, PartialDownload part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     WebClient.requireStatus(address, response, HttpURLConnection.HTTP_OK);
     if (expected.isEmpty() && response.length() < 0 && !response.isChunked()) {
@@ -228,7 +241,7 @@ public final class Download implements AutoCloseable {
    * @param total the size of the whole file, or -1
    */
   private long copy(
-      HttpCall response, int known, long total, PartialFile part, ProgressDisplay display)
+      HttpCall response, int known, long total, PartialDownload part, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     requireWithinLimit(total, part);
     long free = entry.toFile().getUsableSpace();
@@ -236,7 +249,9 @@ public final class Download implements AutoCloseable {
       throw refused(
           "it needs %s, but %s has %s free; --temp-dir names another directory"
               .formatted(
-                  Amounts.bytes(total - part.size()), entry.getParent(), Amounts.bytes(free)));
+                  QuantityFormat.bytes(total - part.size()),
+                  entry.getParent(),
+                  QuantityFormat.bytes(free)));
     }
     int skip = known;
     byte[] buffer = new byte[WebClient.PIECE_BYTES];
@@ -257,18 +272,18 @@ public final class Download implements AutoCloseable {
     if (part.size() < total) {
       throw new EOFException(
           "the connection ended after %s of %s"
-              .formatted(Amounts.bytes(part.size()), Amounts.bytes(total)));
+              .formatted(QuantityFormat.bytes(part.size()), QuantityFormat.bytes(total)));
     }
     part.complete();
     return part.size();
   }
 
-  private void requireWithinLimit(long size, PartialFile part) throws CommandFailure {
+  private void requireWithinLimit(long size, PartialDownload part) throws CommandFailure {
     if (size > maxBytes) {
       part.restart("", -1);
       throw refused(
           "it is larger than %s; --max-download raises the limit"
-              .formatted(Amounts.bytes(maxBytes)));
+              .formatted(QuantityFormat.bytes(maxBytes)));
     }
   }
 

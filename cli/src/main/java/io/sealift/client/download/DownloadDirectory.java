@@ -2,7 +2,7 @@ package io.sealift.client.download;
 
 import io.sealift.client.report.CommandFailure;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.security.signature.Hashes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -43,9 +43,11 @@ public final class DownloadDirectory {
     this.root = root;
   }
 
-  /** Opens the directory in the user's cache, or in the fallback if the cache cannot be used. 
- * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either
- */
+  /**
+   * Opens the directory in the user's cache, or in the fallback if the cache cannot be used.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the fallback cannot be used either
+   */
   public static DownloadDirectory inCache(Map<String, String> environment, Path fallback)
       throws CommandFailure {
     String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
@@ -62,9 +64,11 @@ public final class DownloadDirectory {
     }
   }
 
-  /** Opens the directory below one that other users may share, such as {@code /tmp}. 
- * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
- */
+  /**
+   * Opens the directory below one that other users may share, such as {@code /tmp}.
+   *
+   * @throws CommandFailure with {@code REFUSED} if no private directory can be used there
+   */
   public static DownloadDirectory in(Path parent) throws CommandFailure {
     Path root =
         parent.resolve(
@@ -78,7 +82,7 @@ public final class DownloadDirectory {
   }
 
   private static DownloadDirectory open(Path root) throws IOException {
-    RootPaths.requireSafeLocation(root);
+    RootPathChecks.requireSafeLocation(root);
 
     try {
       Files.createDirectory(root, PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));

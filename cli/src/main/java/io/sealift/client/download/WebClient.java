@@ -1,16 +1,16 @@
 package io.sealift.client.download;
 
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.security.tls.CertificateProblem;
-import io.sealift.security.tls.MachineTrust;
+import io.sealift.security.tls.SystemTrustStore;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -44,7 +44,7 @@ public final class WebClient {
   private static final Set<Integer> PASSING = Set.of(408, 429, 500, 502, 503, 504);
 
   private final Proxies proxies;
-  private final MachineTrust authorities;
+  private final SystemTrustStore authorities;
   private final Duration stall;
   private final Duration timeout;
   private final Consumer<String> notes;
@@ -69,7 +69,7 @@ public final class WebClient {
   WebClient(
       Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
     this.proxies = new Proxies(environment);
-    this.authorities = MachineTrust.of(environment);
+    this.authorities = SystemTrustStore.of(environment);
     this.notes = notes;
     this.stall = stall;
     this.timeout = timeout;
@@ -79,10 +79,14 @@ public final class WebClient {
     T run() throws IOException, InterruptedException, CommandFailure;
   }
 
-  /** Reads a small file into memory, and refuses a larger one. 
- * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410, {@code REFUSED} for denied access or an oversized file, or {@code FAILED} if the server stays unreachable
- */
-  public byte[] read(Address address, int maxBytes) throws InterruptedException, CommandFailure {
+  /**
+   * Reads a small file into memory, and refuses a larger one.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410, {@code REFUSED} for denied
+   *     access or an oversized file, or {@code FAILED} if the server stays unreachable
+   */
+  public byte[] read(DownloadUrl address, int maxBytes)
+      throws InterruptedException, CommandFailure {
     return repeat(
         address,
         () -> 0,
@@ -97,7 +101,9 @@ public final class WebClient {
               content.write(piece.array(), piece.arrayOffset(), piece.limit());
               if (content.size() > maxBytes) {
                 throw failure(
-                    ExitCode.REFUSED, address, "it is larger than " + Amounts.bytes(maxBytes));
+                    ExitCode.REFUSED,
+                    address,
+                    "it is larger than " + QuantityFormat.bytes(maxBytes));
               }
             }
             if (content.size() < response.length()) {
@@ -113,9 +119,9 @@ public final class WebClient {
    *
    * @param progress the bytes that have arrived; only a new maximum counts
    */
-  <T> T repeat(Address address, LongSupplier progress, Attempt<T> attempt)
+  <T> T repeat(DownloadUrl address, LongSupplier progress, Attempt<T> attempt)
       throws InterruptedException, CommandFailure {
-    Retries retries = new Retries(Backoff.CONNECTION, timeout);
+    RetryLoop retries = new RetryLoop(Backoff.CONNECTION, timeout);
     long most = progress.getAsLong();
     while (true) {
       try {
@@ -123,7 +129,7 @@ public final class WebClient {
       } catch (IOException e) {
         if (progress.getAsLong() > most) {
           most = progress.getAsLong();
-          retries = new Retries(Backoff.CONNECTION, timeout);
+          retries = new RetryLoop(Backoff.CONNECTION, timeout);
         }
         if (retries.isOver()) {
           throw failure(ExitCode.FAILED, address, reason(e));
@@ -135,9 +141,9 @@ public final class WebClient {
   }
 
   /** Returns the first answer that is no redirect. */
-  HttpCall get(Address address, Map<String, String> headers)
+  HttpCall get(DownloadUrl address, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
-    Address current = address;
+    DownloadUrl current = address;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       HttpCall response = request(address, current, headers);
       if (!REDIRECTS.contains(response.status()) || response.header("Location").isEmpty()) {
@@ -152,7 +158,7 @@ public final class WebClient {
     throw failure(ExitCode.FAILED, address, "more than %d redirects".formatted(MAX_REDIRECTS));
   }
 
-  private HttpCall request(Address address, Address current, Map<String, String> headers)
+  private HttpCall request(DownloadUrl address, DownloadUrl current, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
     Map<String, String> all = new TreeMap<>(headers);
     current.authorization().ifPresent(value -> all.put("Authorization", value));
@@ -190,7 +196,7 @@ public final class WebClient {
     }
   }
 
-  private Optional<SSLSocketFactory> trust(Address address) {
+  private Optional<SSLSocketFactory> trust(DownloadUrl address) {
     if (trust.isEmpty() && address.isSecure()) {
       trust = Optional.of(authorities.context().getSocketFactory());
     }
@@ -224,7 +230,7 @@ public final class WebClient {
   }
 
   /** Fails for any other status. The message has none of the server's text. */
-  static void requireStatus(Address address, HttpCall response, int expected)
+  static void requireStatus(DownloadUrl address, HttpCall response, int expected)
       throws IOException, CommandFailure {
     int status = response.status();
     if (status == expected) {
@@ -243,7 +249,7 @@ public final class WebClient {
     };
   }
 
-  static CommandFailure failure(ExitCode code, Address address, String reason) {
+  static CommandFailure failure(ExitCode code, DownloadUrl address, String reason) {
     return new CommandFailure(code, "cannot download %s: %s".formatted(address, reason));
   }
 }

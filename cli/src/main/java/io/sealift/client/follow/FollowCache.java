@@ -2,9 +2,9 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The cache directory of one {@link FollowEntry}. It holds the disks of the last version, so that the next one needs
- * only its changes. One thread uses it.
+ * The cache directory of one {@link FollowEntry}. It holds the disks of the last version, so that
+ * the next one needs only its changes. One thread uses it.
  */
 public record FollowCache(Path directory, FollowEntry entry) {
   /** The ending of a disk that is being written. */
@@ -27,18 +27,23 @@ public record FollowCache(Path directory, FollowEntry entry) {
 
   private static final String QCOW2 = ".qcow2";
 
-  /** Creates the cache directory. For root, its ownership is checked before, because creation follows symlinks, and after, because another user may win the race. */
+  /**
+   * Creates the cache directory. For root, its ownership is checked before, because creation
+   * follows symlinks, and after, because another user may win the race.
+   */
   public static FollowCache create(Path directory, FollowEntry entry) throws IOException {
     String advice = "remove that, or set XDG_CACHE_HOME to a directory of root";
-    RootPaths.requireOnlyRoot(directory, "the cache", advice);
+    RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
     Directories.createPrivate(directory);
-    RootPaths.requireOnlyRoot(directory, "the cache", advice);
+    RootPathChecks.requireOnlyRoot(directory, "the cache", advice);
     return new FollowCache(directory, entry);
   }
 
-  /** Locks out other passes of this entry until the returned channel is closed. 
- * @throws CommandFailure with {@code REFUSED} if another pass is running
- */
+  /**
+   * Locks out other passes of this entry until the returned channel is closed.
+   *
+   * @throws CommandFailure with {@code REFUSED} if another pass is running
+   */
   public FileChannel lock() throws IOException, CommandFailure {
     FileChannel lock =
         FileChannel.open(
@@ -61,8 +66,10 @@ public record FollowCache(Path directory, FollowEntry entry) {
     return Files.createDirectory(directory.resolve(SCRATCH));
   }
 
-  /** Ensures that the cache has space for a version. Evicts the older disks if that suffices: a full download is better than an outdated host.
- *
+  /**
+   * Ensures that the cache has space for a version. Evicts the older disks if that suffices: a full
+   * download is better than an outdated host.
+   *
    * @param scratchBytes the platform's own files
    */
   void makeRoom(NewTemplate template, long scratchBytes) throws IOException {
@@ -81,11 +88,14 @@ public record FollowCache(Path directory, FollowEntry entry) {
     room(needed).require(entry, template.mark());
   }
 
-  private Room room(long neededBytes) {
-    return Room.in(directory, "the cache " + directory, neededBytes);
+  private SpaceCheck room(long neededBytes) {
+    return SpaceCheck.in(directory, "the cache " + directory, neededBytes);
   }
 
-  /** Cleans up after a failed pass. Partial downloads are kept for resuming, unless free space is down to the reserve. */
+  /**
+   * Cleans up after a failed pass. Partial downloads are kept for resuming, unless free space is
+   * down to the reserve.
+   */
   void afterFailure() throws IOException {
     Directories.delete(directory.resolve(SCRATCH));
     if (!room(1).suffices(entry)) {
@@ -121,8 +131,11 @@ public record FollowCache(Path directory, FollowEntry entry) {
     }
   }
 
-  /** Takes the lock that serializes disk writes of this user's entries, so that they cannot count on the same free space. Closing the channel releases it. */
-  FileChannel awaitTurn(Notes notes) throws IOException {
+  /**
+   * Takes the lock that serializes disk writes of this user's entries, so that they cannot count on
+   * the same free space. Closing the channel releases it.
+   */
+  FileChannel awaitTurn(UserMessages notes) throws IOException {
     FileChannel turn =
         FileChannel.open(
             directory.resolveSibling(".turn"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);

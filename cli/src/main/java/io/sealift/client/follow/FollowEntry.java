@@ -2,7 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.view.DecisionStamp;
@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The settings of one {@code image follow} subscription: which image a host tracks in which region, and where its template goes.
+/**
+ * The settings of one {@code image follow} subscription: which image a host tracks in which region,
+ * and where its template goes.
  *
  * @param image as {@code web} or {@code ACCOUNT/web}
  * @param name the name on the platform: letters, digits, dots and hyphens
@@ -23,8 +25,8 @@ import java.util.TreeMap;
  * @param settings for each new template
  * @param bus of each new template's disks; by default, the best one that its system usually boots
  *     from
- * @param reserveBytes the space that stays free in the cache and on the platform; see {@link Room}
- *     for the default
+ * @param reserveBytes the space that stays free in the cache and on the platform; see {@link
+ *     SpaceCheck} for the default
  * @param trust the absolute path of the public keys, of which one must have signed a version. Each
  *     pass reads it
  */
@@ -48,46 +50,60 @@ public record FollowEntry(
     return name + "-" + kind;
   }
 
-  /** Returns the platform with its storage, repository or program, such as {@code proxmox:local-lvm}. */
+  /**
+   * Returns the platform with its storage, repository or program, such as {@code
+   * proxmox:local-lvm}.
+   */
   public String destination() {
     return place.isEmpty() ? kind : kind + ":" + place;
   }
 
-  /** Returns the entry's platform, and calls no program yet. 
- * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support {@code --bus}
- */
-  public Platform platform(HostPrograms programs, Notes notes) throws CommandFailure {
+  /**
+   * Returns the entry's platform, and calls no program yet.
+   *
+   * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support
+   *     {@code --bus}
+   */
+  public TemplatePlatform platform(HostCommandRunner programs, UserMessages notes)
+      throws CommandFailure {
     if (bus.isPresent() && !List.of("proxmox", "glance").contains(kind)) {
       throw CommandFailure.usage(
           "--bus: only for proxmox and glance; elsewhere, each VM chooses its bus");
     }
     if (kind.equals(RUN)) {
-      return new Hook(this, programs);
+      return new HookPlatform(this, programs);
     } else if (destination().matches("proxmox:[A-Za-z][\\w.-]*")) {
-      return new Proxmox(this, programs, new ProxmoxFiles(ProxmoxFiles.USUAL), notes);
+      return new ProxmoxPlatform(this, programs, new ProxmoxFiles(ProxmoxFiles.USUAL), notes);
     } else if (destination().equals("incus")) {
-      return new Incus(this, programs);
+      return new IncusPlatform(this, programs);
     } else if (destination().equals("glance")) {
-      return new Glance(this, programs);
+      return new GlancePlatform(this, programs);
     } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
-      return new Registry(this, programs);
+      return new OciRegistryPlatform(this, programs);
     }
     throw CommandFailure.usage(
         "--into: must be proxmox:STORAGE, incus, glance, or registry:HOST/PATH without a tag");
   }
 
-  Mark mark(int version, Build build, DecisionStamp seen) {
+  OwnershipTag mark(int version, Build build, DecisionStamp seen) {
     String content =
         ApiJson.line(
             List.of(
-                build.normal(), place, new TreeMap<>(settings), bus.map(DiskBus::word).orElse("")));
+                build.normalized(),
+                place,
+                new TreeMap<>(settings),
+                bus.map(DiskBus::word).orElse("")));
     String hash = Hashes.sha256Hex(content.getBytes(StandardCharsets.UTF_8));
-    return new Mark(image, version, name, hash.substring(0, 16), seen);
+    return new OwnershipTag(image, version, name, hash.substring(0, 16), seen);
   }
 
-  /** Returns a platform object's ownership tag if this entry created the object. Fails if a foreign object uses the entry's template name. */
-  Optional<Mark> own(Optional<Mark> found, boolean hasName, String object) throws CommandFailure {
-    Optional<Mark> own = found.filter(this::hasMade);
+  /**
+   * Returns a platform object's ownership tag if this entry created the object. Fails if a foreign
+   * object uses the entry's template name.
+   */
+  Optional<OwnershipTag> own(Optional<OwnershipTag> found, boolean hasName, String object)
+      throws CommandFailure {
+    Optional<OwnershipTag> own = found.filter(this::hasMade);
     if (hasName && own.isEmpty()) {
       throw CommandFailure.refused(
           "%s exists, and Sealift has not created it from %s; rename it, or %s"
@@ -99,7 +115,7 @@ public record FollowEntry(
     return own;
   }
 
-  boolean hasMade(Mark mark) {
+  boolean hasMade(OwnershipTag mark) {
     return mark.image().equals(image) && mark.name().equals(name);
   }
 }

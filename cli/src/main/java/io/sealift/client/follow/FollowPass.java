@@ -1,8 +1,8 @@
 package io.sealift.client.follow;
 
-import io.sealift.client.follow.Platform.Template;
+import io.sealift.client.follow.TemplatePlatform.Template;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteCatalog;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.client.trust.TrustFile;
@@ -10,7 +10,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -22,12 +22,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** One reconciliation pass: updates a platform's template to the region's latest version. The next pass can resume after any step, and the template name moves only to a complete template. Not thread-safe. */
+/**
+ * One reconciliation pass: updates a platform's template to the region's latest version. The next
+ * pass can resume after any step, and the template name moves only to a complete template. Not
+ * thread-safe.
+ */
 public final class FollowPass {
   private final FollowEntry entry;
-  private final Platform platform;
+  private final TemplatePlatform platform;
   private final FollowCache cache;
-  private final Notes notes;
+  private final UserMessages notes;
   private Optional<Integer> version;
   private boolean wasRefused;
 
@@ -38,7 +42,7 @@ public final class FollowPass {
   private final Set<String> stayed = new HashSet<>();
 
   /** The region that a pass reads. */
-  public interface Source {
+  public interface ImageSource {
     /** Returns the region's versions of the entry's image. */
     SiteCatalog catalog() throws IOException, InterruptedException;
 
@@ -50,12 +54,14 @@ public final class FollowPass {
     List<Path> export(ImageJson image) throws IOException, InterruptedException, CommandFailure;
   }
 
-  /** Prepares a pass without running it.
- *
+  /**
+   * Prepares a pass without running it.
+   *
    * @param version the one that the platform had after the last pass
    * @param notes gets a line for each change
    */
-  public FollowPass(FollowCache cache, Platform platform, Optional<Integer> version, Notes notes) {
+  public FollowPass(
+      FollowCache cache, TemplatePlatform platform, Optional<Integer> version, UserMessages notes) {
     this.entry = cache.entry();
     this.cache = cache;
     this.platform = platform;
@@ -63,7 +69,10 @@ public final class FollowPass {
     this.notes = notes;
   }
 
-  /** Returns the version of the platform's current template, as last seen. Valid after a failed pass, too. */
+  /**
+   * Returns the version of the platform's current template, as last seen. Valid after a failed
+   * pass, too.
+   */
   public Optional<Integer> version() {
     return version;
   }
@@ -76,12 +85,13 @@ public final class FollowPass {
     return wasRefused;
   }
 
-  /** Adds the latest version's template if needed, makes it current, and prunes old ones.
- *
- * @throws OlderOfferException if the site's offer is outdated, or an unjustified rollback
- *
- * @throws NoRoomException if the cache or the platform lacks the space */
-  public void run(Source source, SeenDecisions seen)
+  /**
+   * Adds the latest version's template if needed, makes it current, and prunes old ones.
+   *
+   * @throws OutdatedVersionException if the site's offer is outdated, or an unjustified rollback
+   * @throws InsufficientSpaceException if the cache or the platform lacks the space
+   */
+  public void run(ImageSource source, RollbackGuard seen)
       throws IOException, InterruptedException, CommandFailure {
     List<Template> present = completeTemplates();
     SiteCatalog site = source.catalog();
@@ -101,7 +111,7 @@ public final class FollowPass {
     latest.notice().ifPresent(notes);
     ImageJson image = latest.image();
     requireTrusted(image);
-    Mark mark = entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
+    OwnershipTag mark = entry.mark(image.version(), image.build().orElseThrow(), history.stamp());
     mark.requireReadable();
     if (present.stream().map(Template::mark).noneMatch(mark::isSameAs)) {
       List<Template> unnamed = present.stream().filter(template -> !template.isCurrent()).toList();
@@ -118,26 +128,31 @@ public final class FollowPass {
     List<Template> others = present.stream().filter(Predicate.not(wanted::equals)).toList();
     List<Template> named = others.stream().filter(Template::isCurrent).toList();
     if (!wanted.isCurrent() || !named.isEmpty()) {
-      platform.point(wanted, named);
+      platform.makeCurrent(wanted, named);
     }
     version = Optional.of(mark.version());
     seen.named(mark.version());
     removeUnwanted(others, mark.version(), history, true);
   }
 
-  /** Verifies the image's digest, and its signature if required. Runs before every change, including a rollback to an existing template. */
+  /**
+   * Verifies the image's digest, and its signature if required. Runs before every change, including
+   * a rollback to an existing template.
+   */
   private void requireTrusted(ImageJson image) throws IOException, CommandFailure {
     DigestCheck.require(entry.image(), image);
     if (entry.trust().isPresent()) {
       Path file = Path.of(entry.trust().get());
-      RootPaths.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
+      RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
       var unused = TrustFile.read(file).require(entry.image(), image);
     }
   }
 
-  /** Removes the incomplete templates of a killed pass, and returns the complete ones. 
- * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
- */
+  /**
+   * Removes the incomplete templates of a killed pass, and returns the complete ones.
+   *
+   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
+   */
   public List<Template> completeTemplates()
       throws IOException, InterruptedException, CommandFailure {
     List<Template> complete = new ArrayList<>();
@@ -154,11 +169,12 @@ public final class FollowPass {
   }
 
   /** Frees space by removing templates that are obsolete whether or not the new one is added. */
-  private interface Pruning {
+  private interface TemplatePruner {
     void run() throws InterruptedException;
   }
 
-  private List<Template> add(Mark mark, ImageJson image, Source source, Pruning pruning)
+  private List<Template> add(
+      OwnershipTag mark, ImageJson image, ImageSource source, TemplatePruner pruning)
       throws IOException, InterruptedException, CommandFailure {
     if (image.disks().size() > 1 && !platform.takesSeveralDisks()) {
       throw CommandFailure.refused(
@@ -170,10 +186,10 @@ public final class FollowPass {
       throw new IOException(unfinished.get());
     }
     NewTemplate template = new NewTemplate(mark, image.build().orElseThrow(), source.sizes(image));
-    try (Writing writing = new Writing(template, () -> source.export(image))) {
+    try (LockedDiskWriter writing = new LockedDiskWriter(template, () -> source.export(image))) {
       try {
         writing.requireRoom();
-      } catch (NoRoomException e) {
+      } catch (InsufficientSpaceException e) {
         // Prune early only if space is short, so that a command with bad options changes nothing.
         pruning.run();
         writing.requireRoom();
@@ -192,13 +208,16 @@ public final class FollowPass {
     return completeTemplates();
   }
 
-  /** Writes the disks under the lock that all entries share, and holds it until the checked free space has been used. */
-  private final class Writing implements Platform.DiskFiles, AutoCloseable {
+  /**
+   * Writes the disks under the lock that all entries share, and holds it until the checked free
+   * space has been used.
+   */
+  private final class LockedDiskWriter implements TemplatePlatform.DiskFiles, AutoCloseable {
     private final NewTemplate template;
-    private final Platform.DiskFiles export;
+    private final TemplatePlatform.DiskFiles export;
     private Optional<FileChannel> turn = Optional.empty();
 
-    Writing(NewTemplate template, Platform.DiskFiles export) {
+    LockedDiskWriter(NewTemplate template, TemplatePlatform.DiskFiles export) {
       this.template = template;
       this.export = export;
     }
@@ -211,7 +230,7 @@ public final class FollowPass {
     /** Checks the platform's free space. Returns false if the platform does not report it. */
     private boolean requireRoomOnPlatform()
         throws IOException, InterruptedException, CommandFailure {
-      Optional<Room> room = platform.room(template);
+      Optional<SpaceCheck> room = platform.spaceCheck(template);
       if (room.isPresent()) {
         room.get().require(entry, template.mark());
       }
@@ -241,8 +260,8 @@ public final class FollowPass {
 
   /**
    * Removes templates that are replaced, withdrawn, or beyond the number to keep.
- *
- * @param hasLatest whether the latest version's template is there. Until then, another one of it
+   *
+   * @param hasLatest whether the latest version's template is there. Until then, another one of it
    *     stays
    */
   private void removeUnwanted(
@@ -266,7 +285,10 @@ public final class FollowPass {
     }
   }
 
-  /** Removes a template unless it is in use. A failure is only a warning, because a later pass retries. */
+  /**
+   * Removes a template unless it is in use. A failure is only a warning, because a later pass
+   * retries.
+   */
   private void remove(Template template, String why) throws InterruptedException {
     if (stayed.contains(template.id())) {
       return;
@@ -274,7 +296,7 @@ public final class FollowPass {
     String what = "the %s template %s".formatted(why, template.mark().numberedName());
     try {
       Optional<String> reason =
-          template.isComplete() ? platform.whyKept(template) : Optional.empty();
+          template.isComplete() ? platform.reasonToKeep(template) : Optional.empty();
       if (reason.isPresent()) {
         stayed.add(template.id());
         notes.accept("kept %s: %s".formatted(what, reason.get()));

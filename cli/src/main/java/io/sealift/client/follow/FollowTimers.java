@@ -2,12 +2,12 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ClientCodec;
 import io.sealift.client.ClusterFinder;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.Resources;
 import io.sealift.runtime.file.StateFile;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +121,10 @@ public final class FollowTimers {
    * @param cluster the variables that name the cluster, unless the command does
    */
   public static void install(
-      FollowEntry entry, HostPrograms programs, List<String> command, Map<String, String> cluster)
+      FollowEntry entry,
+      HostCommandRunner programs,
+      List<String> command,
+      Map<String, String> cluster)
       throws IOException, InterruptedException {
     Map<String, String> variables = new TreeMap<>(programs.environment());
     variables.keySet().removeIf(name -> !NEEDED.matcher(name).matches());
@@ -129,9 +132,10 @@ public final class FollowTimers {
     variables.putAll(Map.of("PATH", programs.path(), BY_TIMER, "1"));
     StringBuilder script = new StringBuilder("# Written by 'sealift image follow'.\n");
     variables.forEach(
-        (name, value) -> script.append("export %s=%s%n".formatted(name, ShellWord.quoted(value))));
+        (name, value) ->
+            script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
     script.append(
-        command.stream().map(ShellWord::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
+        command.stream().map(ShellQuoting::quoted).collect(Collectors.joining(" ", "exec ", "\n")));
     Directories.createPrivate(SAVED);
     StateFile<Saved> description =
         ClientCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
@@ -150,7 +154,7 @@ public final class FollowTimers {
   }
 
   /** Runs a timer's pass at once. That shows whether its script has all it needs. */
-  public static void runNow(FollowEntry entry, HostPrograms programs)
+  public static void runNow(FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "start", unit(entry) + ".service");
   }
@@ -160,7 +164,7 @@ public final class FollowTimers {
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
       if (NAMES_A_FILE.matcher(variable.getKey()).matches()
           && variable.getValue().startsWith("/")) {
-        RootPaths.requireOnlyRoot(
+        RootPathChecks.requireOnlyRoot(
             Path.of(variable.getValue()), variable.getKey(), "copy it to a directory of root");
       }
     }
@@ -174,7 +178,7 @@ public final class FollowTimers {
    * Returns the systemd hardening directives for the entry's platform, which add to those of the
    * shared unit.
    */
-  private static String limits(FollowEntry entry, HostPrograms programs) {
+  private static String limits(FollowEntry entry, HostCommandRunner programs) {
     if (entry.kind().equals(FollowEntry.RUN)) {
       return "# Written by 'sealift image follow'. Sealift cannot know what the program needs, so"
           + " it sets no further limits.\n";
@@ -202,7 +206,7 @@ public final class FollowTimers {
   }
 
   /** Ends a timer and its running pass. */
-  public static void remove(FollowEntry entry, HostPrograms programs)
+  public static void remove(FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
     programs.run("systemctl", "stop", unit(entry) + ".service");

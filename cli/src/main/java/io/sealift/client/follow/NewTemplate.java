@@ -10,7 +10,7 @@ import java.util.Locale;
  *
  * @param disks the system disk first
  */
-public record NewTemplate(Mark mark, Build build, List<NewTemplate.DiskSize> disks) {
+public record NewTemplate(OwnershipTag mark, Build build, List<NewTemplate.DiskSize> disks) {
   /**
    * The sizes of one disk, in bytes.
    *

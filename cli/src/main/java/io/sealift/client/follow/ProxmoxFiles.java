@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Reads the configuration of a Proxmox cluster from its shared file system. This is faster than {@code pvesh}, which takes two seconds per call, and has stale data about other nodes.
+ * Reads the configuration of a Proxmox cluster from its shared file system. This is faster than
+ * {@code pvesh}, which takes two seconds per call, and has stale data about other nodes.
  */
 record ProxmoxFiles(Path root) {
   static final Path USUAL = Path.of("/etc/pve");

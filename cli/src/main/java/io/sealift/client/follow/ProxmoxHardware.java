@@ -13,10 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set} override the defaults.
+ * The devices of a new template on Proxmox, as options of {@code qm}. Values from {@code --set}
+ * override the defaults.
  */
 record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
-  /** Options that {@code --set} must not change: they identify Sealift's templates, or would prevent creating an empty, stopped VM. */
+  /**
+   * Options that {@code --set} must not change: they identify Sealift's templates, or would prevent
+   * creating an empty, stopped VM.
+   */
   private static final Set<String> OWN =
       Set.of(
           "name",
@@ -100,7 +104,9 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     return SLOTS.getOrDefault(bus, 0);
   }
 
-  /** Returns the disks' bus. Windows defaults to SATA, because it has no built-in virtio drivers. */
+  /**
+   * Returns the disks' bus. Windows defaults to SATA, because it has no built-in virtio drivers.
+   */
   private DiskBus bus() {
     return entry.bus().orElse(template.isWindows() ? DiskBus.SATA : DiskBus.SCSI);
   }
@@ -116,7 +122,10 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     return entry.settings().values().stream().noneMatch(value -> value.contains(":cloudinit"));
   }
 
-  /** Picks a free slot for the cloud-init drive, on the disks' bus if that supports CD drives. The usual {@code ide2} is invisible to Debian's cloud kernel under UEFI. */
+  /**
+   * Picks a free slot for the cloud-init drive, on the disks' bus if that supports CD drives. The
+   * usual {@code ide2} is invisible to Debian's cloud kernel under UEFI.
+   */
   private Optional<String> cloudInitSlot() {
     DiskBus forVirtio = template.isWindows() ? DiskBus.SATA : DiskBus.SCSI;
     DiskBus bus = bus() == DiskBus.VIRTIO ? forVirtio : bus();

@@ -22,7 +22,7 @@ record ProxmoxStorage(
   private static final long SMALL_VOLUME_BYTES = 4 << 20;
 
   /** Refuses a storage that cannot take a template now. */
-  static ProxmoxStorage of(String name, HostPrograms programs)
+  static ProxmoxStorage of(String name, HostCommandRunner programs)
       throws IOException, InterruptedException {
     ProxmoxStorage storage =
         programs.row(
@@ -57,7 +57,7 @@ record ProxmoxStorage(
    * @param smallVolumes how many the template has beside its disks
    * @param emptyBytes the size of the empty disks that the user adds
    */
-  Room room(
+  SpaceCheck room(
       String name,
       Map<String, String> options,
       NewTemplate template,
@@ -66,7 +66,7 @@ record ProxmoxStorage(
     long disks = isThin(options) ? template.fileBytes() : template.sizeBytes() + emptyBytes;
     // The snapshot of a base volume with a reservation needs its data a second time.
     disks += type.startsWith("zfs") && !isThin(options) ? template.fileBytes() : 0;
-    return new Room(
+    return new SpaceCheck(
         "the storage " + name,
         disks + smallVolumes * SMALL_VOLUME_BYTES,
         avail.orElse(0L),

@@ -25,7 +25,10 @@ record ProxmoxVm(
     Map<String, String> options,
     String text,
     Instant changedAt) {
-  /** The description line that marks an import in progress. The template flag is no proof of completion, because {@code qm template} sets it before converting the disks. */
+  /**
+   * The description line that marks an import in progress. The template flag is no proof of
+   * completion, because {@code qm template} sets it before converting the disks.
+   */
   static final String UNFINISHED = "unfinished import of Sealift";
 
   private static final Pattern DRIVE =
@@ -50,17 +53,20 @@ record ProxmoxVm(
     return new ProxmoxVm(node, id, String.join("\n", description), options, text, changedAt);
   }
 
-  /** Identifies a VM in an ownership tag. It needs both parts: a clone may reuse a deleted template's number, and a restored backup keeps the UUID. */
+  /**
+   * Identifies a VM in an ownership tag. It needs both parts: a clone may reuse a deleted
+   * template's number, and a restored backup keeps the UUID.
+   */
   static String object(String id, String uuid) {
     return id + "/" + uuid;
   }
 
-  Optional<Mark> mark() {
+  Optional<OwnershipTag> mark() {
     return UUID_FIELD
         .matcher(option("smbios1"))
         .results()
         .findFirst()
-        .flatMap(uuid -> Mark.in(description, object(id, uuid.group(1))));
+        .flatMap(uuid -> OwnershipTag.in(description, object(id, uuid.group(1))));
   }
 
   /** Empty text if the option is not set. */

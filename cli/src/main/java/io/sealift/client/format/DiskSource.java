@@ -18,10 +18,12 @@ public record DiskSource(Path path, long offset, long sizeBytes) {
   private static final int FILE_TYPE = 0170000;
   private static final int BLOCK_DEVICE = 0060000;
 
-/** Returns a source that covers a whole file or block device.
- * @throws NoSuchFileException if the path does not exist
- * @throws ImageRefusedException if it is another kind of file, such as a pipe
- */
+  /**
+   * Returns a source that covers a whole file or block device.
+   *
+   * @throws NoSuchFileException if the path does not exist
+   * @throws ImageRefusedException if it is another kind of file, such as a pipe
+   */
   public static DiskSource whole(Path path) throws IOException, ImageRefusedException {
     if (Files.notExists(path)) {
       throw new NoSuchFileException(path.toString());

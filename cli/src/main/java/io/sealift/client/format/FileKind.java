@@ -79,9 +79,9 @@ public enum FileKind {
   private final String suffix;
 
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns immutable lists.
-  private final List<Mark> marks;
+  private final List<MagicNumber> marks;
 
-  FileKind(String label, String command, String suffix, Mark... marks) {
+  FileKind(String label, String command, String suffix, MagicNumber... marks) {
     this.label = label;
     this.command = command;
     this.suffix = suffix;
@@ -93,17 +93,17 @@ public enum FileKind {
    *
    * @param offset counted from the end of the file if negative
    */
-  private record Mark(long offset, String bytes) {}
+  private record MagicNumber(long offset, String bytes) {}
 
-  private static Mark at(long offset, String bytes) {
-    return new Mark(offset, bytes);
+  private static MagicNumber at(long offset, String bytes) {
+    return new MagicNumber(offset, bytes);
   }
 
   /** Returns all kinds with a magic number that the file matches. */
-  static List<FileKind> of(ImageBytes file) throws IOException, ImageRefusedException {
+  static List<FileKind> of(BoundedImageReader file) throws IOException, ImageRefusedException {
     List<FileKind> kinds = new ArrayList<>();
     for (FileKind kind : values()) {
-      for (Mark mark : kind.marks) {
+      for (MagicNumber mark : kind.marks) {
         if (file.has(mark.offset < 0 ? file.size() + mark.offset : mark.offset, mark.bytes)) {
           kinds.add(kind);
           break;
@@ -131,7 +131,7 @@ public enum FileKind {
    * Shell command that extracts the disk from this file. Empty if the file can be imported
    * directly.
    */
-  public String unpacking(Path file) {
+  public String unpackCommand(Path file) {
     String name = file.toString();
     FileKind kind = isPackedArchive(name) ? TAR : this;
     return kind.command.formatted(quoted(name), quoted(kind.output(name)));

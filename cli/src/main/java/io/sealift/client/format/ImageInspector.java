@@ -36,13 +36,16 @@ public record ImageInspector(boolean allowsTruncated) {
     return inspect(DiskSource.whole(path), declared);
   }
 
-  /** Inspects a part of a file, or all of it. 
- * @throws ImageRefusedException if it has another format or is not known to be harmless
- */
+  /**
+   * Inspects a part of a file, or all of it.
+   *
+   * @throws ImageRefusedException if it has another format or is not known to be harmless
+   */
   public InspectedImage inspect(DiskSource source, ImageFormat declared)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
-      ImageBytes bytes = new ImageBytes(channel, source.offset(), source.sizeBytes());
+      BoundedImageReader bytes =
+          new BoundedImageReader(channel, source.offset(), source.sizeBytes());
       long sizeBytes = sizeBytes(bytes, declared);
       // A fixed VHD is the disk's bytes, followed by a footer.
       boolean verbatim =
@@ -52,18 +55,21 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
-  /** Returns the kind of a file that does not look like a raw disk. 
- * @throws ImageRefusedException if the file becomes shorter while it is read
- */
-  public Optional<FileKind> otherThanRaw(DiskSource source)
+  /**
+   * Returns the kind of a file that does not look like a raw disk.
+   *
+   * @throws ImageRefusedException if the file becomes shorter while it is read
+   */
+  public Optional<FileKind> detectKind(DiskSource source)
       throws IOException, ImageRefusedException {
     try (FileChannel channel = FileChannel.open(source.path(), StandardOpenOption.READ)) {
-      ImageBytes bytes = new ImageBytes(channel, source.offset(), source.sizeBytes());
+      BoundedImageReader bytes =
+          new BoundedImageReader(channel, source.offset(), source.sizeBytes());
       return FileKind.of(bytes).stream().findFirst();
     }
   }
 
-  private long sizeBytes(ImageBytes file, ImageFormat declared)
+  private long sizeBytes(BoundedImageReader file, ImageFormat declared)
       throws IOException, ImageRefusedException {
     refuseIf(file.size() == 0, "the file is empty");
     if (declared != ImageFormat.RAW) {
@@ -83,7 +89,7 @@ public record ImageInspector(boolean allowsTruncated) {
   }
 
   /** Checks the headers and tables of a format. A refusal names the format. */
-  private static long checkedSize(ImageBytes file, ImageFormat format)
+  private static long checkedSize(BoundedImageReader file, ImageFormat format)
       throws IOException, ImageRefusedException {
     try {
       return switch (format) {
@@ -99,21 +105,25 @@ public record ImageInspector(boolean allowsTruncated) {
     }
   }
 
-/** Checks that a disk's size is supported.
- * @throws ImageRefusedException unless it is 1 byte to 32 TiB
- */
+  /**
+   * Checks that a disk's size is supported.
+   *
+   * @throws ImageRefusedException unless it is 1 byte to 32 TiB
+   */
   public static void requireSize(long sizeBytes) throws ImageRefusedException {
     refuseIf(
         sizeBytes < 1 || sizeBytes > SnapshotGeometry.MAX_SIZE_BYTES,
         "the disk's size must be 1 byte to 32 TiB");
   }
 
-  /** Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk. 
- * @throws ImageRefusedException if the disk is empty, too large or truncated
- */
-  public Optional<FileKind> inspectRaw(FileDisk.Bytes disk)
+  /**
+   * Inspects a raw disk that is no file. Returns its kind if it does not look like a raw disk.
+   *
+   * @throws ImageRefusedException if the disk is empty, too large or truncated
+   */
+  public Optional<FileKind> inspectRaw(FileDisk.SparseFile disk)
       throws IOException, ImageRefusedException {
-    ImageBytes bytes = ImageBytes.of(disk);
+    BoundedImageReader bytes = BoundedImageReader.of(disk);
     sizeBytes(bytes, ImageFormat.RAW);
     return FileKind.of(bytes).stream().findFirst();
   }

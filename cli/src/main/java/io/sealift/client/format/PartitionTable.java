@@ -19,7 +19,7 @@ final class PartitionTable {
   private PartitionTable() {}
 
   /** Returns the least size of the disk in bytes, or 0 if it has no MBR and no GPT. */
-  static long diskBytes(ImageBytes disk) throws IOException, ImageRefusedException {
+  static long diskBytes(BoundedImageReader disk) throws IOException, ImageRefusedException {
     if (!disk.has(SIGNATURE, "U\u00aa")) {
       return 0;
     }
@@ -27,7 +27,8 @@ final class PartitionTable {
     long bytes = 0;
     for (int entry = FIRST_ENTRY; entry < SIGNATURE; entry += ENTRY_BYTES) {
       if ((mbr.get(entry) & 0x7f) != 0) {
-        // An invalid boot flag: this may be a file system's boot sector, which has the same signature as an MBR.
+        // An invalid boot flag: this may be a file system's boot sector, which has the same
+        // signature as an MBR.
         return 0;
       }
       long sectors = Integer.toUnsignedLong(mbr.getInt(entry + 12));
@@ -42,8 +43,11 @@ final class PartitionTable {
     return bytes;
   }
 
-  /** Returns the disk size that the GPT header implies: its backup header is in the disk's last sector. */
-  private static long gptBytes(ImageBytes disk) throws IOException, ImageRefusedException {
+  /**
+   * Returns the disk size that the GPT header implies: its backup header is in the disk's last
+   * sector.
+   */
+  private static long gptBytes(BoundedImageReader disk) throws IOException, ImageRefusedException {
     for (int sector : new int[] {SECTOR_BYTES, 4096}) {
       if (disk.has(sector, "EFI PART")) {
         long last =

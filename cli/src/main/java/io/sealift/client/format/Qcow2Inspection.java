@@ -45,17 +45,17 @@ final class Qcow2Inspection {
   private static final String BACKING_FILE =
       "it has a backing file; merge them with qemu-img convert -f qcow2 -O qcow2 FILE WHOLE";
 
-  private final ImageBytes file;
+  private final BoundedImageReader file;
   private final long sizeBytes;
   private final int clusterBits;
   private final int l1Entries;
   private final long l1Offset;
   private final int l2EntryBytes;
-  private final NamedBytes named;
+  private final ReferencedBytesCounter named;
 
-  Qcow2Inspection(ImageBytes file) throws IOException, ImageRefusedException {
+  Qcow2Inspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
-    this.named = new NamedBytes(file.size());
+    this.named = new ReferencedBytesCounter(file.size());
     ByteBuffer head = file.read(0, (int) Math.min(file.size(), 112), ByteOrder.BIG_ENDIAN);
     refuseIf(head.limit() < V2_HEADER_BYTES, "the header is cut off");
     int version = head.getInt(4);
@@ -171,7 +171,7 @@ final class Qcow2Inspection {
   /** Reads every table once, so that a truncated file is refused and not read as zeros. */
   private void checkClusters() throws IOException, ImageRefusedException {
     Set<Long> seen = new HashSet<>();
-    int perRead = ImageBytes.MAX_READ / 8;
+    int perRead = BoundedImageReader.MAX_READ / 8;
     for (int first = 0; first < l1Entries; first += perRead) {
       int count = Math.min(perRead, l1Entries - first);
       ByteBuffer entries = file.read(l1Offset + first * 8L, count * 8, ByteOrder.BIG_ENDIAN);
@@ -191,7 +191,7 @@ final class Qcow2Inspection {
 
   /** Checks the clusters of one L2 table. {@code start} is the position of its data on the disk. */
   private void checkL2(long table, long start) throws IOException, ImageRefusedException {
-    int step = (int) Math.min(clusterBytes(), ImageBytes.MAX_READ);
+    int step = (int) Math.min(clusterBytes(), BoundedImageReader.MAX_READ);
     long diskBytes = sizeBytes - start;
     for (long at = 0; at < clusterBytes(); at += step) {
       ByteBuffer entries = file.read(table + at, step, ByteOrder.BIG_ENDIAN);
@@ -213,7 +213,10 @@ final class Qcow2Inspection {
     return clusterBytes() / Integer.SIZE * (Integer.SIZE - Integer.numberOfLeadingZeros(allocated));
   }
 
-  /** Checks that a compressed cluster is inside the file. Its last sector may be partial, because some writers do not pad it. */
+  /**
+   * Checks that a compressed cluster is inside the file. Its last sector may be partial, because
+   * some writers do not pad it.
+   */
   private void checkCompressed(long entry) throws ImageRefusedException {
     int offsetBits = 62 - (clusterBits - 8);
     long offset = entry & ((1L << offsetBits) - 1);

@@ -1,8 +1,8 @@
 package io.sealift.client.format;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.TemporaryFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,15 +43,15 @@ public final class QemuImg {
 
   /**
    * Creates a converter.
- *
- * @param warnings receives one line for the user, before the first conversion without the sandbox
+   *
+   * @param warnings receives one line for the user, before the first conversion without the sandbox
    */
   public QemuImg(Consumer<String> warnings) {
     this.warnings = warnings;
   }
 
   public static boolean available() {
-    return Confinement.find(PROGRAM).isPresent();
+    return Sandbox.find(PROGRAM).isPresent();
   }
 
   /** Called while a conversion runs. It ends the conversion by throwing an exception. */
@@ -62,9 +62,11 @@ public final class QemuImg {
 
   /**
    * Converts an image. The target must be new or empty. It is sparse where the disk holds zeros. If
-   * the conversion fails, a target that it created is deleted. 
- * @throws ConversionException if {@code qemu-img} rejects the image, or writes a disk of another size
- */
+   * the conversion fails, a target that it created is deleted.
+   *
+   * @throws ConversionException if {@code qemu-img} rejects the image, or writes a disk of another
+   *     size
+   */
   public <E extends Exception> void convert(InspectedImage image, Path target, Watchdog<E> watchdog)
       throws IOException, InterruptedException, E {
     Path program = program();
@@ -73,7 +75,7 @@ public final class QemuImg {
       Files.createFile(target);
     }
     boolean converted = false;
-    try (Confinement confinement = confine(program, image.source().path())) {
+    try (Sandbox confinement = confine(program, image.source().path())) {
       TemporaryFile.requireSpace(target);
       List<String> command = command(program, description(image, input(confinement)));
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
@@ -88,27 +90,27 @@ public final class QemuImg {
   }
 
   static Path program() throws IOException {
-    return Confinement.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
+    return Sandbox.find(PROGRAM).orElseThrow(() -> new IOException(NOT_INSTALLED));
   }
 
-  private Confinement confine(Path program, Path input) throws IOException, InterruptedException {
-    Optional<String> problem = Confinement.sandboxProblem(program);
+  private Sandbox confine(Path program, Path input) throws IOException, InterruptedException {
+    Optional<String> problem = Sandbox.sandboxProblem(program);
     if (problem.isEmpty()) {
-      return Confinement.inSandbox(input);
+      return Sandbox.inSandbox(input);
     }
     if (!warned.getAndSet(true)) {
       warnings.accept(
           "qemu-img runs without a sandbox, so use only files that you trust: " + problem.get());
     }
-    return Confinement.withoutSandbox(input);
+    return Sandbox.withoutSandbox(input);
   }
 
   private static List<String> command(Path program, ObjectNode source) {
     return List.of(
-        program.toString(), "convert", "-O", "raw", "--", "json:" + source, Confinement.OUTPUT);
+        program.toString(), "convert", "-O", "raw", "--", "json:" + source, Sandbox.OUTPUT);
   }
 
-  private static ObjectNode input(Confinement confinement) {
+  private static ObjectNode input(Sandbox confinement) {
     ObjectNode node = StrictJson.mapper().createObjectNode();
     if (!confinement.inputIsSocket()) {
       return node.put("driver", "file").put("filename", confinement.input());
@@ -170,7 +172,7 @@ public final class QemuImg {
       }
       drain(process.getErrorStream(), said);
     } finally {
-      Confinement.kill(process);
+      Sandbox.kill(process);
     }
     if (process.exitValue() == ENDED_BY_CTRL_C) {
       // Ctrl-C interrupts qemu-img and this process. Give this process time to notice it, too.
@@ -189,11 +191,14 @@ public final class QemuImg {
     }
   }
 
-  /** Classifies the error of {@code qemu-img}: a write error may be temporary, and any other becomes a {@link ConversionException}. */
+  /**
+   * Classifies the error of {@code qemu-img}: a write error may be temporary, and any other becomes
+   * a {@link ConversionException}.
+   */
   private static IOException failure(String said) {
     String reason = said.lines().findFirst().orElse("no reason given");
     String message =
-        "qemu-img failed: " + ForeignText.of(reason.replaceFirst("'json:.*}'", "the image"));
+        "qemu-img failed: " + TextSanitizer.of(reason.replaceFirst("'json:.*}'", "the image"));
     return reason.contains("error while writing") || reason.contains("error while converting")
         ? new IOException(message)
         : new ConversionException(message);

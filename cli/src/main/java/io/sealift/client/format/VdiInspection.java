@@ -21,15 +21,15 @@ final class VdiInspection {
   private static final int VERSION = 0x0001_0001;
   private static final int DYNAMIC = 1;
   private static final int FIXED = 2;
-  private static final int BLOCK_BYTES = UsedMebibytes.MEBIBYTE;
+  private static final int BLOCK_BYTES = ExtentOverlapDetector.MEBIBYTE;
   private static final long MAX_ENTRIES = SnapshotGeometry.MAX_SIZE_BYTES / BLOCK_BYTES;
   private static final int UNUSED = -1;
   private static final int ZEROS = -2;
 
-  private final ImageBytes file;
+  private final BoundedImageReader file;
   private final long sizeBytes;
 
-  VdiInspection(ImageBytes file) throws IOException, ImageRefusedException {
+  VdiInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
     refuseIf(file.size() < SECTOR_BYTES, "the header is cut off");
     ByteBuffer header = file.read(0, SECTOR_BYTES, ByteOrder.LITTLE_ENDIAN);
@@ -75,8 +75,8 @@ final class VdiInspection {
 
   /** Reads the table once, so that a truncated file is refused and not read as zeros. */
   private void checkTable(long offset, long dataOffset) throws IOException, ImageRefusedException {
-    UsedMebibytes used = new UsedMebibytes();
-    long perRead = ImageBytes.MAX_READ / 4;
+    ExtentOverlapDetector used = new ExtentOverlapDetector();
+    long perRead = BoundedImageReader.MAX_READ / 4;
     for (long first = 0; first < blocks(); first += perRead) {
       int count = (int) Math.min(perRead, blocks() - first);
       ByteBuffer table = file.read(offset + first * 4, count * 4, ByteOrder.LITTLE_ENDIAN);

@@ -24,10 +24,10 @@ final class VhdInspection {
   private static final int MAX_BLOCK_BYTES = 256 << 20;
   private static final int UNUSED = -1;
 
-  private final ImageBytes file;
+  private final BoundedImageReader file;
   private final long sizeBytes;
 
-  VhdInspection(ImageBytes file) throws IOException, ImageRefusedException {
+  VhdInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
     refuseIf(file.size() < FOOTER_BYTES, "the file is shorter than a footer");
     ByteBuffer footer = file.read(file.size() - FOOTER_BYTES, FOOTER_BYTES, ByteOrder.BIG_ENDIAN);
@@ -51,7 +51,7 @@ final class VhdInspection {
   }
 
   /** Whether the file starts with a copy of the footer, and not with the disk itself. */
-  static boolean isDynamic(ImageBytes file) throws IOException, ImageRefusedException {
+  static boolean isDynamic(BoundedImageReader file) throws IOException, ImageRefusedException {
     return file.has(0, "conectix");
   }
 
@@ -92,10 +92,10 @@ final class VhdInspection {
 
   private void checkTable(long offset, long entries, long blockBytes)
       throws IOException, ImageRefusedException {
-    long perRead = ImageBytes.MAX_READ / 4;
+    long perRead = BoundedImageReader.MAX_READ / 4;
     long bitmapBytes =
         (blockBytes / SECTOR_BYTES / 8 + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
-    NamedBytes named = new NamedBytes(file.size());
+    ReferencedBytesCounter named = new ReferencedBytesCounter(file.size());
     for (long first = 0; first < entries; first += perRead) {
       int count = (int) Math.min(perRead, entries - first);
       ByteBuffer table = file.read(offset + first * 4, count * 4, ByteOrder.BIG_ENDIAN);

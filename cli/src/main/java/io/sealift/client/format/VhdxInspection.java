@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * flags).
  */
 final class VhdxInspection {
-  private static final int MEBIBYTE = UsedMebibytes.MEBIBYTE;
+  private static final int MEBIBYTE = ExtentOverlapDetector.MEBIBYTE;
   private static final int PAGE_BYTES = 4 << 10;
   private static final int TABLE_BYTES = 64 << 10;
   private static final int ENTRY_BYTES = 32;
@@ -53,14 +53,14 @@ final class VhdxInspection {
   private static final Set<UUID> KNOWN_ITEMS =
       Set.of(PARAMETERS, DISK_SIZE, DISK_ID, LOGICAL, PHYSICAL, PARENT);
 
-  private final ImageBytes file;
-  private final UsedMebibytes used = new UsedMebibytes();
+  private final BoundedImageReader file;
+  private final ExtentOverlapDetector used = new ExtentOverlapDetector();
   private final long sizeBytes;
 
   /** A region or an item of metadata. The offset counts from the start of the file. */
   private record Part(long offset, long length) {}
 
-  VhdxInspection(ImageBytes file) throws IOException, ImageRefusedException {
+  VhdxInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
     claim(new Part(0, MEBIBYTE), "the header");
     checkLog(currentHeader());
@@ -90,7 +90,10 @@ final class VhdxInspection {
     return sizeBytes;
   }
 
-  /** Returns the valid header with the higher sequence number. Writers alternate between two, so a crash may damage one. */
+  /**
+   * Returns the valid header with the higher sequence number. Writers alternate between two, so a
+   * crash may damage one.
+   */
   private ByteBuffer currentHeader() throws IOException, ImageRefusedException {
     Optional<ByteBuffer> first = header(TABLE_BYTES);
     Optional<ByteBuffer> second = header(2L * TABLE_BYTES);
@@ -204,7 +207,10 @@ final class VhdxInspection {
     used.claim(part.offset, part.length);
   }
 
-  /** Reads a structure if its signature and CRC-32C are valid. The CRC is computed with its field zeroed. */
+  /**
+   * Reads a structure if its signature and CRC-32C are valid. The CRC is computed with its field
+   * zeroed.
+   */
   private Optional<ByteBuffer> checked(long offset, int length, String signature)
       throws IOException, ImageRefusedException {
     ByteBuffer bytes = read(offset, length);

@@ -21,14 +21,22 @@ public final class VmDiskWriter {
   /** QEMU lets a guest's reads wait this long for an NBD server that has stopped. */
   private static final long RECONNECT_SECONDS = TimeUnit.DAYS.toSeconds(1);
 
-  /** The timeout of {@code qemu-img}. It is very long, because the NBD server stalls reads during an outage. */
+  /**
+   * The timeout of {@code qemu-img}. It is very long, because the NBD server stalls reads during an
+   * outage.
+   */
   private static final Duration LONGEST = Duration.ofDays(30);
 
-  /** The LUKS options. Key derivation takes only 10 ms, because the passphrase is 256 random bits. */
+  /**
+   * The LUKS options. Key derivation takes only 10 ms, because the passphrase is 256 random bits.
+   */
   private static final String LUKS =
       "encrypt.format=luks,encrypt.key-secret=key,encrypt.iter-time=10";
 
-  /** A spurious error that is retried: QEMU's key derivation benchmark fails if it ends within one clock tick. */
+  /**
+   * A spurious error that is retried: QEMU's key derivation benchmark fails if it ends within one
+   * clock tick.
+   */
   private static final String TIMING_FAILURE = "Unable to get accurate CPU usage";
 
   private static final int TRIES = 20;
@@ -36,7 +44,10 @@ public final class VmDiskWriter {
   private final Path file;
   private final Optional<String> passphrase;
 
-  /** Creates a writer that preserves the file's permissions. Without a passphrase, the disk is not encrypted. */
+  /**
+   * Creates a writer that preserves the file's permissions. Without a passphrase, the disk is not
+   * encrypted.
+   */
   public VmDiskWriter(Path file, Optional<String> passphrase) {
     this.file = file.toAbsolutePath();
     this.passphrase = passphrase;
@@ -107,7 +118,7 @@ public final class VmDiskWriter {
     passphrase.ifPresent(
         any -> command.addAll(List.of("--object", "secret,id=key,file=/dev/stdin")));
     command.addAll(arguments);
-    Process process = Confinement.startTrusted(command);
+    Process process = Sandbox.startTrusted(command);
     try {
       try (OutputStream input = process.getOutputStream()) {
         input.write(passphrase.orElse("").getBytes(StandardCharsets.US_ASCII));

@@ -61,7 +61,10 @@ final class VmdkDescriptor {
         Long.parseLong(extent.group(2)) != capacity, "its extent's size differs from the disk's");
   }
 
-  /** Whether an extent's name contains a path separator. It decodes the name first, because a double-byte character may end in a backslash's byte. */
+  /**
+   * Whether an extent's name contains a path separator. It decodes the name first, because a
+   * double-byte character may end in a backslash's byte.
+   */
   private static boolean isPath(String name, Charset encoding) {
     String decoded = new String(name.getBytes(StandardCharsets.ISO_8859_1), encoding);
     return name.contains("/") || decoded.contains("/") || decoded.contains("\\");

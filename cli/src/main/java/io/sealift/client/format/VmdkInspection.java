@@ -36,15 +36,15 @@ final class VmdkInspection {
   private static final long MAX_GRAIN = 1 << 12;
   private static final long MAX_DESCRIPTOR_SECTORS = 2_048;
 
-  private final ImageBytes file;
+  private final BoundedImageReader file;
   private final long capacity;
   private final long grain;
   private final boolean compressed;
-  private final NamedBytes named;
+  private final ReferencedBytesCounter named;
 
-  VmdkInspection(ImageBytes file) throws IOException, ImageRefusedException {
+  VmdkInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
     this.file = file;
-    this.named = new NamedBytes(file.size());
+    this.named = new ReferencedBytesCounter(file.size());
     refuseIf(
         file.has(0, VMFS_SPARSE) || file.has(0, SE_SPARSE),
         "it is an ESXi snapshot, which contains only changes to another disk; join them with"
@@ -79,7 +79,10 @@ final class VmdkInspection {
     return capacity * SECTOR_BYTES;
   }
 
-  /** Refuses a parent hint in the 20 sectors after the header. Other programs search them all, even if the descriptor is shorter. */
+  /**
+   * Refuses a parent hint in the 20 sectors after the header. Other programs search them all, even
+   * if the descriptor is shorter.
+   */
   private void refuseParent() throws IOException, ImageRefusedException {
     int length = (int) Math.min(PARENT_RANGE_BYTES, file.size() - SECTOR_BYTES);
     ByteBuffer range = file.read(SECTOR_BYTES, length, ByteOrder.LITTLE_ENDIAN);
@@ -122,7 +125,7 @@ final class VmdkInspection {
             || directorySector > file.size() / SECTOR_BYTES
             || !file.holds(directorySector * SECTOR_BYTES, tables * 4),
         "its grain directory is outside the file, which may be cut off");
-    long perRead = ImageBytes.MAX_READ / 4;
+    long perRead = BoundedImageReader.MAX_READ / 4;
     for (long first = 0; first < tables; first += perRead) {
       int count = (int) Math.min(perRead, tables - first);
       ByteBuffer directory =

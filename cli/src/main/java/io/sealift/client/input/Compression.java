@@ -65,7 +65,7 @@ public enum Compression {
    * follow it.
    */
   InputStream unpack(InputStream packed) throws IOException {
-    Rationed rationed = new Rationed(packed);
+    ReadLimitInputStream rationed = new ReadLimitInputStream(packed);
     InputStream buffered = new BufferedInputStream(rationed, 64 << 10);
     InputStream plain =
         switch (this) {
@@ -76,7 +76,7 @@ public enum Compression {
                   .setDecompressConcatenated(true)
                   .get();
           case XZ -> new XZInputStream(buffered, XZ_MEMORY_KIB);
-          case ZSTD -> new ZstdInputStreamNoFinalizer(new LastByteAlone(buffered));
+          case ZSTD -> new ZstdInputStreamNoFinalizer(new LastByteDeferringInputStream(buffered));
           case BZIP2 -> new BZip2CompressorInputStream(buffered, true);
         };
     return new ProxyInputStream(plain) {
@@ -90,12 +90,12 @@ public enum Compression {
   /**
    * Limits the input of one read. The library keeps a gzip header in memory, however long it is.
    */
-  private static final class Rationed extends ProxyInputStream {
+  private static final class ReadLimitInputStream extends ProxyInputStream {
     private static final int MAX_BYTES = 16 << 20;
 
     private long taken;
 
-    Rationed(InputStream packed) {
+    ReadLimitInputStream(InputStream packed) {
       super(packed);
     }
 
@@ -112,8 +112,8 @@ public enum Compression {
    * Returns the last byte in a read of its own. Otherwise the zstd library would not notice a
    * truncated frame if the frame before it ended in the same read.
    */
-  private static final class LastByteAlone extends PushbackInputStream {
-    LastByteAlone(InputStream packed) {
+  private static final class LastByteDeferringInputStream extends PushbackInputStream {
+    LastByteDeferringInputStream(InputStream packed) {
       super(packed);
     }
 

@@ -1,6 +1,6 @@
 package io.sealift.client.input;
 
-import io.sealift.client.download.Address;
+import io.sealift.client.download.DownloadUrl;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
 import java.nio.file.Path;
@@ -29,10 +29,11 @@ public sealed interface DiskInput {
   }
 
   /** A file to download. {@link InspectedFiles} takes only the downloaded file. */
-  record FromUrl(Address address) implements DiskInput {
+  record FromUrl(DownloadUrl address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
-      String name = address.fileName(); return name.isEmpty() ? Optional.empty() : Optional.of(name);
+      String name = address.fileName();
+      return name.isEmpty() ? Optional.empty() : Optional.of(name);
     }
   }
 
@@ -45,16 +46,16 @@ public sealed interface DiskInput {
    * Reads an argument. Picocli does not call this, because its messages would repeat a URL's
    * secrets.
    *
-   * @param label names the argument in a message 
- * @throws CommandFailure with {@code USAGE} if the URL or NBD address is malformed
- */
+   * @param label names the argument in a message
+   * @throws CommandFailure with {@code USAGE} if the URL or NBD address is malformed
+   */
   static DiskInput parse(String text, String label) throws CommandFailure {
     try {
-      if (NbdAddress.isMeant(text.strip())) {
+      if (NbdAddress.isNbdUrl(text.strip())) {
         return new FromNbd(NbdAddress.parse(text.strip()));
       }
-      return Address.isUrl(text.strip())
-          ? new FromUrl(Address.parse(text.strip()))
+      return DownloadUrl.isUrl(text.strip())
+          ? new FromUrl(DownloadUrl.parse(text.strip()))
           : new FromFile(Path.of(text));
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage(label + ": " + e.getMessage(), e);

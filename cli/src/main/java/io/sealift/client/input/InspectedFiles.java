@@ -5,17 +5,17 @@ import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.NbdSnapshot;
-import io.sealift.client.disk.VmLock;
-import io.sealift.client.format.BootLayout;
+import io.sealift.client.disk.QemuImageLock;
 import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.FileKind;
+import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.BootFindings;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -32,14 +32,14 @@ public final class InspectedFiles implements AutoCloseable {
   private static final int SECTOR_BYTES = 512;
   private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
 
-  private final FileRules rules;
-  private final Workspace workspace;
+  private final ImportFormatRules rules;
+  private final ImportWorkspace workspace;
   private final List<RawDisk> raw = new ArrayList<>();
   private final List<LocalDisk> disks = new ArrayList<>();
-  private final List<OpenedFile> opened = new ArrayList<>();
+  private final List<SymlinkSafeFile> opened = new ArrayList<>();
   private BootFindings stated = BootFindings.NONE;
 
-  private InspectedFiles(FileRules rules, Workspace workspace) {
+  private InspectedFiles(ImportFormatRules rules, ImportWorkspace workspace) {
     this.rules = rules;
     this.workspace = workspace;
   }
@@ -52,15 +52,16 @@ public final class InspectedFiles implements AutoCloseable {
    */
   public static InspectedFiles open(
       List<? extends DiskInput> inputs,
-      FileRules rules,
-      Workspace workspace,
+      ImportFormatRules rules,
+      ImportWorkspace workspace,
       Optional<PipedDisk> piped)
       throws IOException, InterruptedException, CommandFailure {
     InspectedFiles source = new InspectedFiles(rules, workspace);
     try {
       for (DiskInput input : inputs) {
         if (input instanceof DiskInput.FromFile file) {
-          source.add(file.path(), file.path().equals(PipedDisk.ARGUMENT) ? piped : Optional.empty());
+          source.add(
+              file.path(), file.path().equals(PipedDisk.ARGUMENT) ? piped : Optional.empty());
         } else {
           source.add(((DiskInput.FromNbd) input).address());
         }
@@ -84,8 +85,8 @@ public final class InspectedFiles implements AutoCloseable {
   /** Reads how the disks can boot, and adds the statements of the first file if it is an OVA. */
   public BootFindings findings() throws IOException {
     return new BootFindings(
-        BootLayout.onlyFirmware(disks),
-        BootLayout.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty(),
+        FirmwareDetector.onlyFirmware(disks),
+        FirmwareDetector.bootsBothWays(disks.get(0)) ? Optional.of(true) : Optional.empty(),
         stated.ovaFirmware(),
         stated.ovaIsWindows());
   }
@@ -112,15 +113,15 @@ public final class InspectedFiles implements AutoCloseable {
       if (piped.isPresent()) {
         // Standard input may be redirected from a disk file that a VM is writing.
         if (Files.isReadable(STANDARD_INPUT)) {
-          VmLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
+          QemuImageLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
         }
         add(piped.get().saveIn(workspace), shown);
         return;
       }
       DiskFile.Identity identity = DiskFile.Identity.of(file);
-      OpenedFile input = OpenedFile.of(file);
+      SymlinkSafeFile input = SymlinkSafeFile.of(file);
       opened.add(input);
-      VmLock.requireUnwritten(input.path(), file);
+      QemuImageLock.requireUnwritten(input.path(), file);
       if (DiskSource.isBlockDevice(file) && BlockDevice.isMounted(file)) {
         workspace.warn(
             "%s is mounted, so the image may lack recent writes; unmount or freeze it"
@@ -156,14 +157,14 @@ public final class InspectedFiles implements AutoCloseable {
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
     String name = shown.substring(shown.lastIndexOf('/') + 1);
     DiskSource source = file;
-    Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);
+    Optional<FileKind> kind = new ImageInspector().detectKind(source);
     Optional<Compression> compression = rules.compression(shown, kind);
     if (compression.isPresent()) {
       source = workspace.unpacked(List.of(file), name, compression.get());
       workspace.release(file.path());
-      kind = new ImageInspector().otherThanRaw(source);
+      kind = new ImageInspector().detectKind(source);
     }
-    FileRules own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
+    ImportFormatRules own = disks.isEmpty() ? rules : rules.ofDataDisk(shown, kind);
     if (own.isOva(shown, kind)) {
       OvaArchive ova = new OvaArchive(source, workspace);
       stated = disks.isEmpty() ? ova.findings() : stated;
@@ -182,7 +183,7 @@ public final class InspectedFiles implements AutoCloseable {
     for (LocalDisk disk : disks) {
       disk.close();
     }
-    for (OpenedFile file : opened) {
+    for (SymlinkSafeFile file : opened) {
       file.close();
     }
     workspace.close();

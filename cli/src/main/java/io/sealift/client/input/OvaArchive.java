@@ -12,7 +12,7 @@ import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.format.InspectedImage;
 import io.sealift.client.input.OvfDescription.FileReference;
 import io.sealift.client.input.OvfDescription.VirtualDisk;
-import io.sealift.client.report.Amounts;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.net.dial.Urls;
 import io.sealift.protocol.api.BootFindings;
 import java.io.IOException;
@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 final class OvaArchive {
   private static final int MAX_TEXT_BYTES = 8 << 20;
 
-  private final Workspace workspace;
+  private final ImportWorkspace workspace;
   private final Map<String, DiskSource> files;
   private final OvfDescription description;
   private final boolean hasManifest;
@@ -45,7 +45,8 @@ final class OvaArchive {
   private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
 
   /** Reads the description, and checks the files against it and the manifest. Parses no disk. */
-  OvaArchive(DiskSource archive, Workspace workspace) throws IOException, ImageRefusedException {
+  OvaArchive(DiskSource archive, ImportWorkspace workspace)
+      throws IOException, ImageRefusedException {
     this.workspace = workspace;
     files = withoutFolder(TarIndex.read(archive));
     description =
@@ -96,7 +97,7 @@ final class OvaArchive {
   }
 
   /** Converts all disks, and names them to the user. Also names the files that are left out. */
-  List<RawDisk> disks(FileRules rules)
+  List<RawDisk> disks(ImportFormatRules rules)
       throws IOException, InterruptedException, ImageRefusedException {
     List<RawDisk> raw = new ArrayList<>();
     List<String> shown = new ArrayList<>();
@@ -117,7 +118,7 @@ final class OvaArchive {
               .formatted(
                   shown.size(),
                   disk.file().isEmpty() ? "blank" : disk.name(),
-                  Amounts.bytes(disk.capacityBytes())));
+                  QuantityFormat.bytes(disk.capacityBytes())));
       each.getValue().forEach(others::remove);
     }
     shown.forEach(workspace::note);
@@ -156,8 +157,8 @@ final class OvaArchive {
         file.sizeBytes() > MAX_TEXT_BYTES,
         "%s is larger than %s",
         names.get(0),
-        Amounts.bytes(MAX_TEXT_BYTES));
-    return Optional.of(JoinedParts.bytesOf(file));
+        QuantityFormat.bytes(MAX_TEXT_BYTES));
+    return Optional.of(ConcatenatedInputStream.bytesOf(file));
   }
 
   private List<String> members(FileReference file) throws ImageRefusedException {
@@ -170,7 +171,7 @@ final class OvaArchive {
     refuseIf(
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
-    long size = JoinedParts.sizeBytes(sources(names));
+    long size = ConcatenatedInputStream.sizeBytes(sources(names));
     // govc and Packer state wrong sizes, so a manifest overrules the size. But not for chunks: a
     // manifest cannot show that one is missing.
     refuseIf(
@@ -204,7 +205,10 @@ final class OvaArchive {
     return names.stream().map(files::get).toList();
   }
 
-  /** Verifies the manifest's checksums, which must cover every disk: by chunk, as a whole file, or both. */
+  /**
+   * Verifies the manifest's checksums, which must cover every disk: by chunk, as a whole file, or
+   * both.
+   */
   private void check(Map<String, ChecksumLine> sums) throws IOException, ImageRefusedException {
     Set<String> checked = new HashSet<>();
     for (Map.Entry<String, ChecksumLine> sum : sums.entrySet()) {
@@ -230,7 +234,7 @@ final class OvaArchive {
     }
   }
 
-  private Path convert(VirtualDisk disk, List<DiskSource> parts, FileRules rules)
+  private Path convert(VirtualDisk disk, List<DiskSource> parts, ImportFormatRules rules)
       throws IOException, InterruptedException, ImageRefusedException {
     DiskSource source = parts.get(0);
     if (disk.file().orElseThrow().isGzip()) {
@@ -248,10 +252,13 @@ final class OvaArchive {
     return workspace.raw(image, disk.name(), disk.capacityBytes());
   }
 
-  /** Determines a disk's format from its file name, or else the OVF description, or else its content. */
+  /**
+   * Determines a disk's format from its file name, or else the OVF description, or else its
+   * content.
+   */
   private ImageFormat format(VirtualDisk disk, DiskSource source)
       throws IOException, ImageRefusedException {
-    Optional<FileKind> kind = new ImageInspector().otherThanRaw(source);
+    Optional<FileKind> kind = new ImageInspector().detectKind(source);
     Optional<ImageFormat> format =
         ImageFormat.ofFileName(Compression.unpackedName(disk.name()))
             .or(disk::statedFormat)

@@ -6,7 +6,7 @@ import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.BootFindings.Firmware;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class OvfDescription {
     }
 
     String name() {
-      return ForeignText.of(file.map(FileReference::href).orElse(id));
+      return TextSanitizer.of(file.map(FileReference::href).orElse(id));
     }
   }
 
@@ -70,7 +70,8 @@ final class OvfDescription {
 
   /** Returns 1 to 17 disks, in the order of the description. */
   List<VirtualDisk> disks() throws ImageRefusedException {
-    // Accept any parent that ends in "Section", because oVirt states the section's type in an attribute.
+    // Accept any parent that ends in "Section", because oVirt states the section's type in an
+    // attribute.
     List<XmlElement> listed =
         Stream.concat(named("Disk"), named("SharedDisk"))
             .filter(disk -> disk.parent().endsWith("Section"))
@@ -142,7 +143,8 @@ final class OvfDescription {
   }
 
   private static Optional<String> diskOf(Map<String, String> item) {
-    Matcher found = DISK_RESOURCE.matcher(item.getOrDefault("HostResource", "")); return found.matches() ? Optional.of(found.group(1)) : Optional.empty();
+    Matcher found = DISK_RESOURCE.matcher(item.getOrDefault("HostResource", ""));
+    return found.matches() ? Optional.of(found.group(1)) : Optional.empty();
   }
 
   /** Returns the firmware, if the extensions of VMware or VirtualBox state it. */
@@ -213,7 +215,10 @@ final class OvfDescription {
             size(file, "chunkSize").isPresent()));
   }
 
-  /** Parses a size attribute. Returns empty for 0 and -1, which some programs write for an unknown size. */
+  /**
+   * Parses a size attribute. Returns empty for 0 and -1, which some programs write for an unknown
+   * size.
+   */
   private static Optional<Long> size(XmlElement file, String attribute)
       throws ImageRefusedException {
     Optional<String> text = file.attribute(attribute).filter(value -> !value.matches("0|-1"));

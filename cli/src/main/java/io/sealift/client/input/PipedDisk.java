@@ -25,7 +25,8 @@ public record PipedDisk(InputStream input, Optional<Long> sizeBytes, Optional<Ch
 
   static final String SHOWN = "standard input";
 
-  DiskSource saveIn(Workspace workspace) throws IOException, ImageRefusedException, CommandFailure {
+  DiskSource saveIn(ImportWorkspace workspace)
+      throws IOException, ImageRefusedException, CommandFailure {
     Optional<MessageDigest> digest = checksum.map(Checksum::newDigest);
     // Reads through a channel, because only then does Ctrl-C interrupt the read.
     InputStream stream = Channels.newInputStream(Channels.newChannel(input));

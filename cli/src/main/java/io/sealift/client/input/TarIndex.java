@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.ImageRefusedException;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -20,8 +20,9 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Finds the files of a tar archive without unpacking it. It refuses the features that tar implementations interpret differently: links, sparse files, folders with content, repeated names and stacked headers. So
- * a check of the unpacked files holds for the import, too.
+ * Finds the files of a tar archive without unpacking it. It refuses the features that tar
+ * implementations interpret differently: links, sparse files, folders with content, repeated names
+ * and stacked headers. So a check of the unpacked files holds for the import, too.
  */
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
@@ -100,7 +101,10 @@ final class TarIndex {
     }
   }
 
-  /** Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a malformed one, while tar stops at it. */
+  /**
+   * Validates PAX header records such as {@code 19 size=8589934592}. Commons Compress skips a
+   * malformed one, while tar stops at it.
+   */
   private static void requireRecords(String text) throws ImageRefusedException {
     for (String rest = text; !rest.isEmpty(); ) {
       int length = Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
@@ -119,7 +123,7 @@ final class TarIndex {
 
   /** Whether a name is a printable, normalized relative path, so that no other name aliases it. */
   private static boolean isPlain(String name) {
-    return ForeignText.isPrintable(name)
+    return TextSanitizer.isPrintable(name)
         && !name.contains("\\")
         && Stream.of(name.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
@@ -129,7 +133,7 @@ final class TarIndex {
   }
 
   private static byte[] bytes(DiskSource archive, long position, int most) throws IOException {
-    return JoinedParts.bytesOf(
+    return ConcatenatedInputStream.bytesOf(
         new DiskSource(
             archive.path(),
             archive.offset() + position,

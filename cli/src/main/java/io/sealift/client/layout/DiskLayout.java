@@ -2,7 +2,10 @@ package io.sealift.client.layout;
 
 import java.nio.ByteBuffer;
 
-/** Maps a disk's byte offsets to those of an exported file. The file has a head with the format's metadata, and then the data in disk order. All other bytes are zeros. Immutable. */
+/**
+ * Maps a disk's byte offsets to those of an exported file. The file has a head with the format's
+ * metadata, and then the data in disk order. All other bytes are zeros. Immutable.
+ */
 public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
   long sizeBytes();
 

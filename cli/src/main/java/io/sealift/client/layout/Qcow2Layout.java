@@ -1,6 +1,6 @@
 package io.sealift.client.layout;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -51,7 +51,7 @@ public final class Qcow2Layout implements DiskLayout {
   private final int end;
 
   /** Lays out a disk of this size, with these blocks of data in any order. */
-  public Qcow2Layout(long diskBytes, Collection<Blocks> dataBlocks) {
+  public Qcow2Layout(long diskBytes, Collection<BlockSet> dataBlocks) {
     this.diskBytes = diskBytes;
     SortedMap<Integer, BitSet> used = usedEntries(dataBlocks);
     tableIndexes = used.keySet().stream().mapToInt(Integer::intValue).toArray();
@@ -73,9 +73,9 @@ public final class Qcow2Layout implements DiskLayout {
     end = data + clustersBefore[tables.size()];
   }
 
-  private static SortedMap<Integer, BitSet> usedEntries(Collection<Blocks> dataBlocks) {
+  private static SortedMap<Integer, BitSet> usedEntries(Collection<BlockSet> dataBlocks) {
     SortedMap<Integer, BitSet> used = new TreeMap<>();
-    for (Blocks blocks : dataBlocks) {
+    for (BlockSet blocks : dataBlocks) {
       for (int block : blocks.numbers()) {
         // The size of blocks is a power of two, so no block is in two tables.
         int cluster = cluster(blocks.geometry().blockOffset(blocks.segment(), block));

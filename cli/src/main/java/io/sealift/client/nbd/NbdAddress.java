@@ -14,12 +14,12 @@ public record NbdAddress(String export, Path socket) {
       Pattern.compile("nbd\\+unix://(?:/([^?#]*))?\\?socket=([^&#]+)");
 
   /** Whether a text is meant as an NBD URL, of any transport. */
-  public static boolean isMeant(String text) {
+  public static boolean isNbdUrl(String text) {
     return text.matches("(?is)nbds?(\\+\\w+)?://.*");
   }
 
   /** Whether a text is in the supported form, which has no place for a secret. */
-  public static boolean hasForm(String text) {
+  public static boolean isSupportedUrl(String text) {
     return FORM.matcher(text).matches();
   }
 

@@ -30,13 +30,13 @@ public final class NbdClient {
 
   /** Receives a byte range of the disk that may hold data. The end is exclusive. */
   @FunctionalInterface
-  public interface Ranges {
+  public interface RangeConsumer {
     void add(long start, long end);
   }
 
   /** Receives the payload of one part of a structured reply. */
   @FunctionalInterface
-  private interface Chunks {
+  private interface ChunkHandler {
     void receive(short type, int payloadBytes) throws IOException;
   }
 
@@ -44,9 +44,12 @@ public final class NbdClient {
     this.wire = new NbdWire(channel);
   }
 
-  /** Performs the handshake for an export on a new, blocking connection. The caller enforces timeouts, and closes the channel.
- *
- * @throws IOException if the server refuses the export, or violates the protocol */
+  /**
+   * Performs the handshake for an export on a new, blocking connection. The caller enforces
+   * timeouts, and closes the channel.
+   *
+   * @throws IOException if the server refuses the export, or violates the protocol
+   */
   public static NbdClient open(ByteChannel channel, String export) throws IOException {
     NbdClient client = new NbdClient(channel);
     try {
@@ -68,19 +71,19 @@ public final class NbdClient {
   private void negotiate(String export) throws IOException {
     ByteBuffer greeting = wire.receive(18);
     NbdWire.require(
-        greeting.getLong() == Nbd.MAGIC
-            && greeting.getLong() == Nbd.OPTION_MAGIC
-            && (greeting.getShort() & Nbd.FLAG_FIXED_NEWSTYLE) != 0,
+        greeting.getLong() == NbdProtocol.MAGIC
+            && greeting.getLong() == NbdProtocol.OPTION_MAGIC
+            && (greeting.getShort() & NbdProtocol.FLAG_FIXED_NEWSTYLE) != 0,
         "the server does not speak the \"fixed newstyle\" form of NBD");
-    wire.send(ByteBuffer.allocate(Integer.BYTES).putInt(Nbd.FLAG_FIXED_NEWSTYLE));
-    structured = ask(Nbd.OPT_STRUCTURED_REPLY, new byte[0]);
-    byte[] query = NbdWire.counted(Nbd.ALLOCATION, 0).array();
+    wire.send(ByteBuffer.allocate(Integer.BYTES).putInt(NbdProtocol.FLAG_FIXED_NEWSTYLE));
+    structured = ask(NbdProtocol.OPT_STRUCTURED_REPLY, new byte[0]);
+    byte[] query = NbdWire.counted(NbdProtocol.ALLOCATION, 0).array();
     byte[] contexts =
         NbdWire.counted(export, Integer.BYTES + query.length).putInt(1).put(query).array();
-    if (!structured || !ask(Nbd.OPT_SET_META_CONTEXT, contexts)) {
+    if (!structured || !ask(NbdProtocol.OPT_SET_META_CONTEXT, contexts)) {
       allocationId = OptionalInt.empty();
     }
-    if (!ask(Nbd.OPT_GO, NbdWire.counted(export, Short.BYTES).array())) {
+    if (!ask(NbdProtocol.OPT_GO, NbdWire.counted(export, Short.BYTES).array())) {
       throw new IOException("the server refuses this export" + refusal);
     }
     NbdWire.require(sizeBytes >= 0, MALFORMED);
@@ -88,25 +91,27 @@ public final class NbdClient {
 
   /** Returns whether the server accepts the option. */
   private boolean ask(int option, byte[] data) throws IOException {
-    ByteBuffer request = ByteBuffer.allocate(16 + data.length).putLong(Nbd.OPTION_MAGIC);
+    ByteBuffer request = ByteBuffer.allocate(16 + data.length).putLong(NbdProtocol.OPTION_MAGIC);
     wire.send(request.putInt(option).putInt(data.length).put(data));
     while (true) {
       ByteBuffer header = wire.receive(20);
       NbdWire.require(
-          header.getLong() == Nbd.OPTION_REPLY_MAGIC && header.getInt() == option, MALFORMED);
+          header.getLong() == NbdProtocol.OPTION_REPLY_MAGIC && header.getInt() == option,
+          MALFORMED);
       int type = header.getInt();
       ByteBuffer reply = wire.receiveOption(header.getInt());
-      if (type == Nbd.REP_ACK) {
+      if (type == NbdProtocol.REP_ACK) {
         return true;
       } else if (type < 0) {
         refusal = reasonIn(reply);
         return false;
-      } else if (type == Nbd.REP_META_CONTEXT) {
+      } else if (type == NbdProtocol.REP_META_CONTEXT) {
         allocationId = OptionalInt.of(reply.getInt());
-        NbdWire.require(reply.equals(StandardCharsets.UTF_8.encode(Nbd.ALLOCATION)), MALFORMED);
-      } else if (type == Nbd.REP_INFO && reply.getShort() == Nbd.INFO_EXPORT) {
+        NbdWire.require(
+            reply.equals(StandardCharsets.UTF_8.encode(NbdProtocol.ALLOCATION)), MALFORMED);
+      } else if (type == NbdProtocol.REP_INFO && reply.getShort() == NbdProtocol.INFO_EXPORT) {
         sizeBytes = reply.getLong();
-        readOnly = (reply.getShort() & Nbd.FLAG_READ_ONLY) != 0;
+        readOnly = (reply.getShort() & NbdProtocol.FLAG_READ_ONLY) != 0;
       }
     }
   }
@@ -123,19 +128,19 @@ public final class NbdClient {
    *
    * @return the end of the examined part, which is after the position
    */
-  public long findData(long position, Ranges data) throws IOException {
+  public long findData(long position, RangeConsumer data) throws IOException {
     if (allocationId.isEmpty()) {
       data.add(position, sizeBytes);
       return sizeBytes;
     }
     mappedEnd = position;
     exchange(
-        Nbd.CMD_BLOCK_STATUS,
+        NbdProtocol.CMD_BLOCK_STATUS,
         position,
         Math.min(MAX_STATUS_BYTES, sizeBytes - position),
         (type, bytes) -> {
           NbdWire.require(
-              type == Nbd.REPLY_TYPE_BLOCK_STATUS
+              type == NbdProtocol.REPLY_TYPE_BLOCK_STATUS
                   && mappedEnd == position
                   && bytes % EXTENT_BYTES == Integer.BYTES
                   && wire.receive(Integer.BYTES).getInt() == allocationId.orElseThrow(),
@@ -143,7 +148,7 @@ public final class NbdClient {
           for (int left = bytes / EXTENT_BYTES; left > 0; left--) {
             ByteBuffer extent = wire.receive(EXTENT_BYTES);
             long length = Math.min(Integer.toUnsignedLong(extent.getInt()), sizeBytes - mappedEnd);
-            if (length > 0 && (extent.getInt() & Nbd.STATE_ZERO) == 0) {
+            if (length > 0 && (extent.getInt() & NbdProtocol.STATE_ZERO) == 0) {
               data.add(mappedEnd, mappedEnd + length);
             }
             mappedEnd += length;
@@ -153,19 +158,24 @@ public final class NbdClient {
     return mappedEnd;
   }
 
-  /** Reads {@code length} bytes, from 1 to 32 MiB, into the start of the array.
- *
- * @throws IOException if the server reports an error, or its reply does not cover each byte exactly once */
+  /**
+   * Reads {@code length} bytes, from 1 to 32 MiB, into the start of the array.
+   *
+   * @throws IOException if the server reports an error, or its reply does not cover each byte
+   *     exactly once
+   */
   public void read(long position, byte[] into, int length) throws IOException {
     BitSet covered = new BitSet(length);
     exchange(
-        Nbd.CMD_READ,
+        NbdProtocol.CMD_READ,
         position,
         length,
         (type, bytes) -> {
-          boolean hole = type == Nbd.REPLY_TYPE_OFFSET_HOLE && bytes == Long.BYTES + Integer.BYTES;
+          boolean hole =
+              type == NbdProtocol.REPLY_TYPE_OFFSET_HOLE && bytes == Long.BYTES + Integer.BYTES;
           NbdWire.require(
-              hole || (type == Nbd.REPLY_TYPE_OFFSET_DATA && bytes > Long.BYTES), MALFORMED);
+              hole || (type == NbdProtocol.REPLY_TYPE_OFFSET_DATA && bytes > Long.BYTES),
+              MALFORMED);
           long offset = wire.receive(Long.BYTES).getLong() - position;
           int count = hole ? wire.receive(Integer.BYTES).getInt() : bytes - Long.BYTES;
           NbdWire.require(count > 0 && offset >= 0 && offset <= length - count, MALFORMED);
@@ -186,7 +196,7 @@ public final class NbdClient {
   }
 
   /** Sends a request, and receives its reply. Of a simple reply, it receives only the header. */
-  private void exchange(short command, long position, long length, Chunks chunks)
+  private void exchange(short command, long position, long length, ChunkHandler chunks)
       throws IOException {
     new NbdRequest((short) 0, command, ++cookie, position, length).send(wire);
     boolean done = false;
@@ -194,7 +204,7 @@ public final class NbdClient {
       ByteBuffer header = wire.receive(16);
       int magic = header.getInt();
       NbdWire.require(header.getLong(Long.BYTES) == cookie, MALFORMED);
-      if (magic == Nbd.SIMPLE_REPLY_MAGIC) {
+      if (magic == NbdProtocol.SIMPLE_REPLY_MAGIC) {
         int error = header.getInt();
         if (error != 0) {
           throw failure(error, position, "");
@@ -202,8 +212,8 @@ public final class NbdClient {
         NbdWire.require(!structured, MALFORMED);
         return;
       }
-      NbdWire.require(structured && magic == Nbd.STRUCTURED_REPLY_MAGIC, MALFORMED);
-      done = (header.getShort() & Nbd.REPLY_FLAG_DONE) != 0;
+      NbdWire.require(structured && magic == NbdProtocol.STRUCTURED_REPLY_MAGIC, MALFORMED);
+      done = (header.getShort() & NbdProtocol.REPLY_FLAG_DONE) != 0;
       short type = header.getShort();
       int bytes = wire.receive(Integer.BYTES).getInt();
       if (type < 0) {
@@ -212,7 +222,7 @@ public final class NbdClient {
         int error = payload.getInt();
         int textBytes = Math.min(Short.toUnsignedInt(payload.getShort()), payload.remaining());
         throw failure(error, position, reasonIn(payload.slice(payload.position(), textBytes)));
-      } else if (type != Nbd.REPLY_TYPE_NONE || bytes != 0) {
+      } else if (type != NbdProtocol.REPLY_TYPE_NONE || bytes != 0) {
         chunks.receive(type, bytes);
       }
     }
@@ -225,6 +235,6 @@ public final class NbdClient {
 
   /** Sends {@code NBD_CMD_DISC}, so that the server logs no error when the connection closes. */
   public void disconnect() throws IOException {
-    new NbdRequest((short) 0, Nbd.CMD_DISC, ++cookie, 0, 0).send(wire);
+    new NbdRequest((short) 0, NbdProtocol.CMD_DISC, ++cookie, 0, 0).send(wire);
   }
 }

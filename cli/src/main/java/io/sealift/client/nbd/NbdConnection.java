@@ -29,16 +29,16 @@ final class NbdConnection {
   private static final int OWN_BUFFER_BYTES = 16 << 10;
 
   private final NbdWire wire;
-  private final ReplyBuffers buffers;
+  private final ReplyBufferPool buffers;
   private final Executor executor;
   private final Deque<NbdRequest> waiting = new ArrayDeque<>();
   private final Set<Thread> threads = new HashSet<>();
-  private ReplyBuffers.@Nullable Buffer ownBuffer;
+  private ReplyBufferPool.@Nullable Buffer ownBuffer;
   private int workers;
   private boolean closed;
-  private volatile NbdHandshake.@Nullable Agreement agreement;
+  private volatile NbdHandshake.@Nullable NegotiatedSession agreement;
 
-  NbdConnection(ByteChannel channel, ReplyBuffers buffers, Executor executor) {
+  NbdConnection(ByteChannel channel, ReplyBufferPool buffers, Executor executor) {
     this.wire = new NbdWire(channel);
     this.buffers = buffers;
     this.executor = executor;
@@ -56,7 +56,7 @@ final class NbdConnection {
       agreement = handshake.run().orElse(null);
       if (agreement != null) {
         for (NbdRequest request = NbdRequest.receive(wire);
-            request.type() != Nbd.CMD_DISC;
+            request.type() != NbdProtocol.CMD_DISC;
             request = NbdRequest.receive(wire)) {
           submit(request);
         }
@@ -83,22 +83,22 @@ final class NbdConnection {
     if (workers >= MAX_WORKERS) {
       return;
     }
-    Optional<ReplyBuffers.Buffer> shared = buffers.take(workers == 0);
+    Optional<ReplyBufferPool.Buffer> shared = buffers.take(workers == 0);
     if (shared.isPresent() || workers == 0) {
-      ReplyBuffers.Buffer buffer = shared.orElseGet(this::ownBuffer);
+      ReplyBufferPool.Buffer buffer = shared.orElseGet(this::ownBuffer);
       executor.execute(() -> work(buffer, shared.isPresent()));
       workers++;
     }
   }
 
-  private ReplyBuffers.Buffer ownBuffer() {
+  private ReplyBufferPool.Buffer ownBuffer() {
     if (ownBuffer == null) {
-      ownBuffer = new ReplyBuffers.Buffer(OWN_BUFFER_BYTES);
+      ownBuffer = new ReplyBufferPool.Buffer(OWN_BUFFER_BYTES);
     }
     return ownBuffer;
   }
 
-  private void work(ReplyBuffers.Buffer buffer, boolean shared) {
+  private void work(ReplyBufferPool.Buffer buffer, boolean shared) {
     boolean retired = false;
     try {
       enter();
@@ -156,7 +156,10 @@ final class NbdConnection {
     Thread.interrupted();
   }
 
-  /** Closes the channel before it interrupts the workers, so that the client sees a disconnect instead of read errors. */
+  /**
+   * Closes the channel before it interrupts the workers, so that the client sees a disconnect
+   * instead of read errors.
+   */
   void close() {
     try {
       wire.channel().close();

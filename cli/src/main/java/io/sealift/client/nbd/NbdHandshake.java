@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class NbdHandshake implements AutoCloseable {
   static final int ALLOCATION_ID = 1;
   private static final short EXPORT_FLAGS =
-      Nbd.FLAG_HAS_FLAGS | Nbd.FLAG_READ_ONLY | Nbd.FLAG_CAN_MULTI_CONN;
-  private static final short SERVER_FLAGS = Nbd.FLAG_FIXED_NEWSTYLE | Nbd.FLAG_NO_ZEROES;
+      NbdProtocol.FLAG_HAS_FLAGS | NbdProtocol.FLAG_READ_ONLY | NbdProtocol.FLAG_CAN_MULTI_CONN;
+  private static final short SERVER_FLAGS =
+      NbdProtocol.FLAG_FIXED_NEWSTYLE | NbdProtocol.FLAG_NO_ZEROES;
   private static final int PREFERRED_READ_BYTES = 4096;
   private static final int OLD_PADDING_BYTES = 124;
 
@@ -24,13 +25,14 @@ final class NbdHandshake implements AutoCloseable {
   private boolean structured;
   private int option;
   private Optional<String> nameWithAllocation = Optional.empty();
-  private Optional<Agreement> agreement = Optional.empty();
+  private Optional<NegotiatedSession> agreement = Optional.empty();
 
-  /** The export and the protocol extensions that the client has negotiated.
- *
+  /**
+   * The export and the protocol extensions that the client has negotiated.
+   *
    * @param allocation whether the client may ask for the holes
    */
-  record Agreement(NbdExports.Export export, boolean structured, boolean allocation) {}
+  record NegotiatedSession(NbdExports.Export export, boolean structured, boolean allocation) {}
 
   NbdHandshake(NbdWire wire, NbdExports exports) {
     this.wire = wire;
@@ -38,27 +40,30 @@ final class NbdHandshake implements AutoCloseable {
   }
 
   /** Answers options until the client has chosen an export. Empty if the client gives up. */
-  Optional<Agreement> run() throws IOException {
+  Optional<NegotiatedSession> run() throws IOException {
     wire.send(
         ByteBuffer.allocate(18)
-            .putLong(Nbd.MAGIC)
-            .putLong(Nbd.OPTION_MAGIC)
+            .putLong(NbdProtocol.MAGIC)
+            .putLong(NbdProtocol.OPTION_MAGIC)
             .putShort(SERVER_FLAGS));
     int flags = wire.receive(Integer.BYTES).getInt();
     NbdWire.require((flags & ~SERVER_FLAGS) == 0, "unknown flags of a client");
-    padded = (flags & Nbd.FLAG_NO_ZEROES) == 0;
-    while (agreement.isEmpty() && option != Nbd.OPT_ABORT) {
+    padded = (flags & NbdProtocol.FLAG_NO_ZEROES) == 0;
+    while (agreement.isEmpty() && option != NbdProtocol.OPT_ABORT) {
       ByteBuffer header = wire.receive(16);
-      NbdWire.require(header.getLong() == Nbd.OPTION_MAGIC, "not an option");
+      NbdWire.require(header.getLong() == NbdProtocol.OPTION_MAGIC, "not an option");
       option = header.getInt();
       try {
         answer(wire.receiveOption(header.getInt()));
       } catch (BufferUnderflowException e) {
-        refuse(Nbd.REP_ERR_INVALID, "the option has a wrong length");
+        refuse(NbdProtocol.REP_ERR_INVALID, "the option has a wrong length");
       } catch (FailureException e) {
-        NbdWire.require(option != Nbd.OPT_EXPORT_NAME, "this option has no reply for errors");
+        NbdWire.require(
+            option != NbdProtocol.OPT_EXPORT_NAME, "this option has no reply for errors");
         refuse(
-            e.code() == FailureCode.TICKET_REFUSED ? Nbd.REP_ERR_POLICY : Nbd.REP_ERR_UNKNOWN,
+            e.code() == FailureCode.TICKET_REFUSED
+                ? NbdProtocol.REP_ERR_POLICY
+                : NbdProtocol.REP_ERR_UNKNOWN,
             e.getMessage());
       }
     }
@@ -67,7 +72,7 @@ final class NbdHandshake implements AutoCloseable {
 
   private void answer(ByteBuffer data) throws IOException, FailureException {
     switch (option) {
-      case Nbd.OPT_EXPORT_NAME -> {
+      case NbdProtocol.OPT_EXPORT_NAME -> {
         long sizeBytes = choose(StandardCharsets.UTF_8.decode(data).toString()).disk().sizeBytes();
         byte[] padding = new byte[padded ? OLD_PADDING_BYTES : 0];
         wire.send(
@@ -76,27 +81,28 @@ final class NbdHandshake implements AutoCloseable {
                 .putShort(EXPORT_FLAGS)
                 .put(padding));
       }
-      case Nbd.OPT_ABORT -> acknowledge();
-      case Nbd.OPT_LIST -> {
+      case NbdProtocol.OPT_ABORT -> acknowledge();
+      case NbdProtocol.OPT_LIST -> {
         requireRest(data, 0);
         for (String name : exports.names()) {
-          reply(Nbd.REP_SERVER, NbdWire.counted(name, 0).array());
+          reply(NbdProtocol.REP_SERVER, NbdWire.counted(name, 0).array());
         }
         acknowledge();
       }
-      case Nbd.OPT_INFO -> {
+      case NbdProtocol.OPT_INFO -> {
         try (NbdExports.Export export = exports.open(requestedName(data))) {
           describe(export);
         }
       }
-      case Nbd.OPT_GO -> describe(choose(requestedName(data)));
-      case Nbd.OPT_STRUCTURED_REPLY -> {
+      case NbdProtocol.OPT_GO -> describe(choose(requestedName(data)));
+      case NbdProtocol.OPT_STRUCTURED_REPLY -> {
         requireRest(data, 0);
         structured = true;
         acknowledge();
       }
-      case Nbd.OPT_LIST_META_CONTEXT, Nbd.OPT_SET_META_CONTEXT -> answerContexts(data);
-      default -> refuse(Nbd.REP_ERR_UNSUP, "the option is not supported");
+      case NbdProtocol.OPT_LIST_META_CONTEXT, NbdProtocol.OPT_SET_META_CONTEXT ->
+          answerContexts(data);
+      default -> refuse(NbdProtocol.REP_ERR_UNSUP, "the option is not supported");
     }
   }
 
@@ -104,24 +110,31 @@ final class NbdHandshake implements AutoCloseable {
     NbdExports.Export export = exports.open(name);
     agreement =
         Optional.of(
-            new Agreement(export, structured, nameWithAllocation.equals(Optional.of(name))));
+            new NegotiatedSession(
+                export, structured, nameWithAllocation.equals(Optional.of(name))));
     return export;
   }
 
   private void describe(NbdExports.Export export) throws IOException {
-    ByteBuffer size = ByteBuffer.allocate(12).putShort(Nbd.INFO_EXPORT);
-    reply(Nbd.REP_INFO, size.putLong(export.disk().sizeBytes()).putShort(EXPORT_FLAGS).array());
-    ByteBuffer limits = ByteBuffer.allocate(14).putShort(Nbd.INFO_BLOCK_SIZE);
+    ByteBuffer size = ByteBuffer.allocate(12).putShort(NbdProtocol.INFO_EXPORT);
     reply(
-        Nbd.REP_INFO,
-        limits.putInt(1).putInt(PREFERRED_READ_BYTES).putInt(Nbd.MAX_PAYLOAD_BYTES).array());
+        NbdProtocol.REP_INFO,
+        size.putLong(export.disk().sizeBytes()).putShort(EXPORT_FLAGS).array());
+    ByteBuffer limits = ByteBuffer.allocate(14).putShort(NbdProtocol.INFO_BLOCK_SIZE);
+    reply(
+        NbdProtocol.REP_INFO,
+        limits
+            .putInt(1)
+            .putInt(PREFERRED_READ_BYTES)
+            .putInt(NbdProtocol.MAX_PAYLOAD_BYTES)
+            .array());
     acknowledge();
   }
 
   private void answerContexts(ByteBuffer data) throws IOException {
-    boolean listing = option == Nbd.OPT_LIST_META_CONTEXT;
+    boolean listing = option == NbdProtocol.OPT_LIST_META_CONTEXT;
     if (!listing && !structured) {
-      refuse(Nbd.REP_ERR_INVALID, "ask for structured replies first");
+      refuse(NbdProtocol.REP_ERR_INVALID, "ask for structured replies first");
       return;
     }
     String name = text(data);
@@ -129,7 +142,7 @@ final class NbdHandshake implements AutoCloseable {
     boolean matches = listing && queries == 0;
     for (long i = 0; i < queries; i++) {
       String query = text(data);
-      matches |= query.equals(Nbd.ALLOCATION) || (listing && query.equals("base:"));
+      matches |= query.equals(NbdProtocol.ALLOCATION) || (listing && query.equals("base:"));
     }
     requireRest(data, 0);
     if (!listing) {
@@ -138,13 +151,18 @@ final class NbdHandshake implements AutoCloseable {
     if (matches) {
       // Overwrite the string's length prefix with the context id, as this reply requires.
       reply(
-          Nbd.REP_META_CONTEXT,
-          NbdWire.counted(Nbd.ALLOCATION, 0).putInt(0, listing ? 0 : ALLOCATION_ID).array());
+          NbdProtocol.REP_META_CONTEXT,
+          NbdWire.counted(NbdProtocol.ALLOCATION, 0)
+              .putInt(0, listing ? 0 : ALLOCATION_ID)
+              .array());
     }
     acknowledge();
   }
 
-  /** Parses the export name of {@code NBD_OPT_INFO} or {@code NBD_OPT_GO}. Ignores the information requests, because every client gets the same replies. */
+  /**
+   * Parses the export name of {@code NBD_OPT_INFO} or {@code NBD_OPT_GO}. Ignores the information
+   * requests, because every client gets the same replies.
+   */
   private static String requestedName(ByteBuffer data) {
     String name = text(data);
     requireRest(data, Short.toUnsignedInt(data.getShort()) * Short.BYTES);
@@ -168,7 +186,7 @@ final class NbdHandshake implements AutoCloseable {
   }
 
   private void acknowledge() throws IOException {
-    reply(Nbd.REP_ACK, new byte[0]);
+    reply(NbdProtocol.REP_ACK, new byte[0]);
   }
 
   private void refuse(int type, @Nullable String message) throws IOException {
@@ -176,7 +194,8 @@ final class NbdHandshake implements AutoCloseable {
   }
 
   private void reply(int type, byte[] data) throws IOException {
-    ByteBuffer reply = ByteBuffer.allocate(20 + data.length).putLong(Nbd.OPTION_REPLY_MAGIC);
+    ByteBuffer reply =
+        ByteBuffer.allocate(20 + data.length).putLong(NbdProtocol.OPTION_REPLY_MAGIC);
     wire.send(reply.putInt(option).putInt(type).putInt(data.length).put(data));
   }
 

@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers one request, on one thread. The replies of a connection are serialized by locking its {@link NbdWire}.
+ * Answers one request, on one thread. The replies of a connection are serialized by locking its
+ * {@link NbdWire}.
  */
 final class NbdReply {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdReply.class);
@@ -19,8 +20,8 @@ final class NbdReply {
   private static final int EXTENT_BYTES = 8;
 
   private final NbdWire wire;
-  private final NbdHandshake.Agreement agreement;
-  private final FileDisk.Bytes export;
+  private final NbdHandshake.NegotiatedSession agreement;
+  private final FileDisk.SparseFile export;
   private final NbdRequest request;
   private final byte[] data;
   private final ByteBuffer message;
@@ -29,9 +30,9 @@ final class NbdReply {
 
   NbdReply(
       NbdWire wire,
-      NbdHandshake.Agreement agreement,
+      NbdHandshake.NegotiatedSession agreement,
       NbdRequest request,
-      ReplyBuffers.Buffer buffer) {
+      ReplyBufferPool.Buffer buffer) {
     this.wire = wire;
     this.agreement = agreement;
     this.export = agreement.export().disk();
@@ -41,37 +42,40 @@ final class NbdReply {
   }
 
   /** Sends the whole reply. After an exception, the connection is unusable. */
-  @SuppressWarnings(
-      "checkstyle:IllegalCatch") // Send EIO: after a disconnect, QEMU would retry.
+  @SuppressWarnings("checkstyle:IllegalCatch") // Send EIO: after a disconnect, QEMU would retry.
   void send() throws IOException {
     try {
       answer();
     } catch (FailureException e) {
-      sendError(e.code() == FailureCode.TICKET_REFUSED ? Nbd.EPERM : Nbd.EIO, e.getMessage());
+      sendError(
+          e.code() == FailureCode.TICKET_REFUSED ? NbdProtocol.EPERM : NbdProtocol.EIO,
+          e.getMessage());
     } catch (RuntimeException e) {
       if (wire.channel().isOpen()) {
         LOGGER.atError().setCause(e).log("an NBD request failed by a defect");
       }
-      sendError(Nbd.EIO, "internal error; see the log of the server");
+      sendError(NbdProtocol.EIO, "internal error; see the log of the server");
     }
   }
 
   private void answer() throws IOException, FailureException {
     short type = request.type();
-    if (type == Nbd.CMD_WRITE || type == Nbd.CMD_TRIM || type == Nbd.CMD_WRITE_ZEROES) {
-      sendError(Nbd.EPERM, "the export is read-only");
+    if (type == NbdProtocol.CMD_WRITE
+        || type == NbdProtocol.CMD_TRIM
+        || type == NbdProtocol.CMD_WRITE_ZEROES) {
+      sendError(NbdProtocol.EPERM, "the export is read-only");
     } else if (request.position() < 0
         || request.length() == 0
         || request.position() > export.sizeBytes() - request.length()) {
-      sendError(Nbd.EINVAL, "the range is empty or outside the disk");
-    } else if (type == Nbd.CMD_BLOCK_STATUS
+      sendError(NbdProtocol.EINVAL, "the range is empty or outside the disk");
+    } else if (type == NbdProtocol.CMD_BLOCK_STATUS
         && agreement.allocation()
-        && (request.flags() & ~Nbd.CMD_FLAG_REQ_ONE) == 0) {
+        && (request.flags() & ~NbdProtocol.CMD_FLAG_REQ_ONE) == 0) {
       sendExtents();
-    } else if (type != Nbd.CMD_READ
+    } else if (type != NbdProtocol.CMD_READ
         || request.flags() != 0
-        || request.length() > Nbd.MAX_PAYLOAD_BYTES) {
-      sendError(Nbd.EINVAL, "the command, its flags or its length are not supported");
+        || request.length() > NbdProtocol.MAX_PAYLOAD_BYTES) {
+      sendError(NbdProtocol.EINVAL, "the command, its flags or its length are not supported");
     } else if (agreement.structured()) {
       sendChunks();
     } else {
@@ -90,15 +94,15 @@ final class NbdReply {
   }
 
   private void sendExtents() throws IOException {
-    startChunk(Nbd.REPLY_TYPE_BLOCK_STATUS, true).putInt(NbdHandshake.ALLOCATION_ID);
+    startChunk(NbdProtocol.REPLY_TYPE_BLOCK_STATUS, true).putInt(NbdHandshake.ALLOCATION_ID);
     long position = request.position();
     do {
       Extent extent = extentAt(position);
       message.putInt((int) (extent.end() - position));
-      message.putInt(extent.hole() ? Nbd.STATE_HOLE | Nbd.STATE_ZERO : 0);
+      message.putInt(extent.hole() ? NbdProtocol.STATE_HOLE | NbdProtocol.STATE_ZERO : 0);
       position = extent.end();
     } while (position < request.end()
-        && request.flags() != Nbd.CMD_FLAG_REQ_ONE
+        && request.flags() != NbdProtocol.CMD_FLAG_REQ_ONE
         && message.remaining() >= EXTENT_BYTES);
     sendChunk();
   }
@@ -110,14 +114,14 @@ final class NbdReply {
       if (extent.hole()) {
         // Read one byte, so that revoked access also fails for holes.
         export.read(position, data, 0, 1);
-        startChunk(Nbd.REPLY_TYPE_OFFSET_HOLE, extent.end() == request.end());
+        startChunk(NbdProtocol.REPLY_TYPE_OFFSET_HOLE, extent.end() == request.end());
         message.putLong(position).putInt((int) (extent.end() - position));
         sendChunk();
         position = extent.end();
       }
       while (position < extent.end()) {
         int length = readPiece(position, extent.end());
-        startChunk(Nbd.REPLY_TYPE_OFFSET_DATA, position + length == request.end());
+        startChunk(NbdProtocol.REPLY_TYPE_OFFSET_DATA, position + length == request.end());
         message.putLong(position).put(data, 0, length);
         sendChunk();
         position += length;
@@ -140,7 +144,8 @@ final class NbdReply {
           wire.send(message.clear().put(data, 0, length));
         }
       } finally {
-        // Close while holding the lock, or the client would take the next reply for the rest of this one.
+        // Close while holding the lock, or the client would take the next reply for the rest of
+        // this one.
         if (position < request.end()) {
           wire.channel().close();
         }
@@ -157,7 +162,10 @@ final class NbdReply {
   private void sendError(int error, @Nullable String reason) throws IOException {
     if (agreement.structured()) {
       byte[] text = NbdWire.printable(reason).getBytes(StandardCharsets.UTF_8);
-      startChunk(Nbd.REPLY_TYPE_ERROR, true).putInt(error).putShort((short) text.length).put(text);
+      startChunk(NbdProtocol.REPLY_TYPE_ERROR, true)
+          .putInt(error)
+          .putShort((short) text.length)
+          .put(text);
       sendChunk();
     } else {
       synchronized (wire) {
@@ -167,11 +175,18 @@ final class NbdReply {
   }
 
   private ByteBuffer startSimpleReply(int error) {
-    return message.clear().putInt(Nbd.SIMPLE_REPLY_MAGIC).putInt(error).putLong(request.cookie());
+    return message
+        .clear()
+        .putInt(NbdProtocol.SIMPLE_REPLY_MAGIC)
+        .putInt(error)
+        .putLong(request.cookie());
   }
 
   private ByteBuffer startChunk(short type, boolean last) {
-    message.clear().putInt(Nbd.STRUCTURED_REPLY_MAGIC).putShort(last ? Nbd.REPLY_FLAG_DONE : 0);
+    message
+        .clear()
+        .putInt(NbdProtocol.STRUCTURED_REPLY_MAGIC)
+        .putShort(last ? NbdProtocol.REPLY_FLAG_DONE : 0);
     return message.putShort(type).putLong(request.cookie()).position(CHUNK_HEADER_BYTES);
   }
 

@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 record NbdRequest(short flags, short type, long cookie, long position, long length) {
   /** Receives a request. Drops the data of a write. */
   static NbdRequest receive(NbdWire wire) throws IOException {
-    ByteBuffer bytes = wire.receive(Nbd.REQUEST_BYTES);
-    NbdWire.require(bytes.getInt() == Nbd.REQUEST_MAGIC, "not a request");
+    ByteBuffer bytes = wire.receive(NbdProtocol.REQUEST_BYTES);
+    NbdWire.require(bytes.getInt() == NbdProtocol.REQUEST_MAGIC, "not a request");
     NbdRequest request =
         new NbdRequest(
             bytes.getShort(),
@@ -21,17 +21,18 @@ record NbdRequest(short flags, short type, long cookie, long position, long leng
             bytes.getLong(),
             bytes.getLong(),
             Integer.toUnsignedLong(bytes.getInt()));
-    if (request.type == Nbd.CMD_WRITE) {
-      NbdWire.require(request.length <= Nbd.MAX_PAYLOAD_BYTES, "a write is too long");
-      for (long left = request.length; left > 0; left -= Nbd.MAX_OPTION_BYTES) {
-        wire.receive((int) Math.min(left, Nbd.MAX_OPTION_BYTES));
+    if (request.type == NbdProtocol.CMD_WRITE) {
+      NbdWire.require(request.length <= NbdProtocol.MAX_PAYLOAD_BYTES, "a write is too long");
+      for (long left = request.length; left > 0; left -= NbdProtocol.MAX_OPTION_BYTES) {
+        wire.receive((int) Math.min(left, NbdProtocol.MAX_OPTION_BYTES));
       }
     }
     return request;
   }
 
   void send(NbdWire wire) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(Nbd.REQUEST_BYTES).putInt(Nbd.REQUEST_MAGIC);
+    ByteBuffer bytes =
+        ByteBuffer.allocate(NbdProtocol.REQUEST_BYTES).putInt(NbdProtocol.REQUEST_MAGIC);
     wire.send(
         bytes
             .putShort(flags)

@@ -1,7 +1,7 @@
 package io.sealift.client.nbd;
 
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Schedule;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.ServerSocketChannel;
@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
  * Connections have no timeout, because a VM may be idle or paused for days. Thread-safe.
  */
 public final class NbdServer implements AutoCloseable {
-  /** The connection limit. At the limit, a new client evicts the oldest one still in its handshake, or is refused. */
+  /**
+   * The connection limit. At the limit, a new client evicts the oldest one still in its handshake,
+   * or is refused.
+   */
   public static final int MAX_CONNECTIONS = 512;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdServer.class);
@@ -31,11 +34,14 @@ public final class NbdServer implements AutoCloseable {
   private final ServerSocketChannel listener;
   private final SocketFile file;
   private final NbdExports exports;
-  private final ReplyBuffers buffers = new ReplyBuffers();
+  private final ReplyBufferPool buffers = new ReplyBufferPool();
   private final Set<NbdConnection> connections = new LinkedHashSet<>();
-  private final Schedule acceptor = new Schedule("nbd-accept");
+  private final BackgroundScheduler acceptor = new BackgroundScheduler("nbd-accept");
 
-  /** An unbounded pool: the limits on connections and buffers bound its threads. Idle threads exit, so it needs no shutdown. */
+  /**
+   * An unbounded pool: the limits on connections and buffers bound its threads. Idle threads exit,
+   * so it needs no shutdown.
+   */
   private final Executor executor =
       new ThreadPoolExecutor(
           0,

@@ -21,7 +21,7 @@ record NbdWire(ByteChannel channel) {
 
   /** Receives the data of an option or of its reply. The peer has chosen its length. */
   ByteBuffer receiveOption(int bytes) throws IOException {
-    require(bytes >= 0 && bytes <= Nbd.MAX_OPTION_BYTES, "a message is too long");
+    require(bytes >= 0 && bytes <= NbdProtocol.MAX_OPTION_BYTES, "a message is too long");
     return receive(bytes);
   }
 

@@ -16,21 +16,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * the client has connected, so a later crash leaves nothing. Thread-safe.
  */
 public final class PrivateNbdServer implements AutoCloseable {
-  /** The longest usable path of the temporary directory, because a socket's path is limited to 100 bytes. */
+  /**
+   * The longest usable path of the temporary directory, because a socket's path is limited to 100
+   * bytes.
+   */
   private static final int MAX_PARENT_BYTES = 60;
 
   private final Path directory;
   private final NbdServer server;
 
   /** Listens in a new temporary directory. The caller closes the disk. */
-  public PrivateNbdServer(FileDisk.Bytes disk) throws IOException {
+  public PrivateNbdServer(FileDisk.SparseFile disk) throws IOException {
     Path parent = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
     boolean fits = parent.toString().getBytes(StandardCharsets.UTF_8).length <= MAX_PARENT_BYTES;
     directory = Files.createTempDirectory(fits ? parent : Path.of("/tmp"), "sealift-");
     try {
       server =
           NbdServer.start(
-              socket(), Optional.empty(), new Once(new NbdExports.Export(disk, () -> {})));
+              socket(),
+              Optional.empty(),
+              new SingleUseExport(new NbdExports.Export(disk, () -> {})));
     } catch (IOException e) {
       deleteSocket();
       throw e;
@@ -52,11 +57,11 @@ public final class PrivateNbdServer implements AutoCloseable {
     deleteSocket();
   }
 
-  private final class Once implements NbdExports {
+  private final class SingleUseExport implements NbdExports {
     private final Export disk;
     private final AtomicBoolean opened = new AtomicBoolean();
 
-    Once(Export disk) {
+    SingleUseExport(Export disk) {
       this.disk = disk;
     }
 

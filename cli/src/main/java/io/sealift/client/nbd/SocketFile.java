@@ -53,7 +53,10 @@ final class SocketFile {
     }
   }
 
-  /** Binds in a private directory, sets the permissions, and only then links the socket into place, so that no client connects too early. */
+  /**
+   * Binds in a private directory, sets the permissions, and only then links the socket into place,
+   * so that no client connects too early.
+   */
   private static void bindPrivately(ServerSocketChannel listener, Path path, Optional<String> group)
       throws IOException {
     byte[] random = new byte[3];

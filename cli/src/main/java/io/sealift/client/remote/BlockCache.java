@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** An in-memory LRU cache of the decrypted blocks of all disks. It reuses evicted arrays, because garbage collecting them would halve the download speed. Thread-safe. */
+/**
+ * An in-memory LRU cache of the decrypted blocks of all disks. It reuses evicted arrays, because
+ * garbage collecting them would halve the download speed. Thread-safe.
+ */
 final class BlockCache {
   private final long maxBytes;
   private final Map<Key, Entry> entries = new HashMap<>();
@@ -63,7 +66,8 @@ final class BlockCache {
   }
 
   /**
-   * Adds a placeholder for a block that is being fetched. The caller must {@link #fill} it or {@link #giveUp}.
+   * Adds a placeholder for a block that is being fetched. The caller must {@link #fill} it or
+   * {@link #giveUp}.
    *
    * @param ahead its size if it is requested far ahead of its reader, and otherwise 0
    */
@@ -75,7 +79,10 @@ final class BlockCache {
     return entry;
   }
 
-  /** Whether more read-ahead is allowed. It is capped at a quarter of the cache, so that readers do not evict each other's unread blocks. */
+  /**
+   * Whether more read-ahead is allowed. It is capped at a quarter of the cache, so that readers do
+   * not evict each other's unread blocks.
+   */
   synchronized boolean hasRoomAhead() {
     return aheadBytes < maxBytes / 4;
   }

@@ -1,25 +1,28 @@
 package io.sealift.client.remote;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.model.FailureException;
 import java.io.IOException;
 
 interface BlockSource {
-  /** Waits until read permission is confirmed.
- *
- * @throws FailureException with {@code TICKET_REFUSED} if access is denied */
-  void awaitRight() throws FailureException, InterruptedException;
+  /**
+   * Waits until read permission is confirmed.
+   *
+   * @throws FailureException with {@code TICKET_REFUSED} if access is denied
+   */
+  void awaitPermission() throws FailureException, InterruptedException;
 
-  /** Tries once to get up to {@link ReadRequest.MAX_BYTES} of blocks, in ascending order. */
-  void fetch(Blocks blocks, SegmentWriter writer) throws IOException, InterruptedException;
+  /** Tries once to get up to {@link ReadRequest#MAX_BYTES} of blocks, in ascending order. */
+  void fetch(BlockSet blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**
    * Waits until another try makes sense, or throws if it never will.
    *
-   * @param tries how often this reader has failed in a row, from 1 
- * @throws FailureException with {@code TICKET_REFUSED} if access was revoked, or {@code SOURCE_CORRUPT} if the agent keeps refusing the block
- */
+   * @param tries how often this reader has failed in a row, from 1
+   * @throws FailureException with {@code TICKET_REFUSED} if access was revoked, or {@code
+   *     SOURCE_CORRUPT} if the agent keeps refusing the block
+   */
   void recover(IOException problem, int tries) throws FailureException, InterruptedException;
 }

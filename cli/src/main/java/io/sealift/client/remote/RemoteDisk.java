@@ -1,6 +1,6 @@
 package io.sealift.client.remote;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.model.FailureCode;
@@ -29,8 +29,11 @@ import java.util.concurrent.TimeoutException;
  * right was withdrawn, with {@code SOURCE_CORRUPT} at a damaged block, and with {@code CANCELLED}
  * at an interrupt.
  */
-public final class RemoteDisk implements FileDisk.Bytes {
-  /** The parallel fetches for one disk. This is below an agent's limit for an access key, so that a stalled host cannot take all slots. */
+public final class RemoteDisk implements FileDisk.SparseFile {
+  /**
+   * The parallel fetches for one disk. This is below an agent's limit for an access key, so that a
+   * stalled host cannot take all slots.
+   */
   private static final int CONNECTIONS = 4;
 
   /** The maximum number of read-ahead requests for a sequential reader. */
@@ -57,13 +60,13 @@ public final class RemoteDisk implements FileDisk.Bytes {
           task -> new Thread(task, "block-fetch"));
   private volatile boolean isNear;
 
-  RemoteDisk(SnapshotGeometry geometry, List<Blocks> map, BlockSource source, BlockCache cache) {
+  RemoteDisk(SnapshotGeometry geometry, List<BlockSet> map, BlockSource source, BlockCache cache) {
     this.geometry = geometry;
     this.blockBytes = geometry.blockSizeBytes();
     this.blocksInRequest = Math.max(1, ReadRequest.MAX_BYTES / blockBytes);
     this.source = source;
     this.cache = cache;
-    for (Blocks blocks : map) {
+    for (BlockSet blocks : map) {
       for (int block : blocks.numbers()) {
         data.set(blockAt(geometry.blockOffset(blocks.segment(), block)));
       }
@@ -91,7 +94,7 @@ public final class RemoteDisk implements FileDisk.Bytes {
   public void read(long position, byte[] into, int offset, int length) throws FailureException {
     Objects.checkFromToIndex(position, position + length, sizeBytes());
     try {
-      source.awaitRight();
+      source.awaitPermission();
       for (int done = 0; done < length; ) {
         int block = blockAt(position + done);
         int from = (int) ((position + done) % blockBytes);
@@ -123,11 +126,14 @@ public final class RemoteDisk implements FileDisk.Bytes {
       if (problem.isPresent()) {
         source.recover(problem.get(), ++tries);
       }
-      source.awaitRight();
+      source.awaitPermission();
     }
   }
 
-  /** Waits for a block's fetch, and returns its error. Times out after a second, so that the reader can recheck its permission. */
+  /**
+   * Waits for a block's fetch, and returns its error. Times out after a second, so that the reader
+   * can recheck its permission.
+   */
   private static Optional<IOException> await(BlockCache.Entry entry) throws InterruptedException {
     try {
       return entry.ended().get(1, TimeUnit.SECONDS);
@@ -150,7 +156,10 @@ public final class RemoteDisk implements FileDisk.Bytes {
     return entry;
   }
 
-  /** Prefetches the following blocks. The read-ahead window grows with the length of the sequential run. */
+  /**
+   * Prefetches the following blocks. The read-ahead window grows with the length of the sequential
+   * run.
+   */
   private void readAhead(int block) {
     int run = readBefore(block, REQUESTS_AHEAD * blocksInRequest);
     int next = data.nextSetBit(block + 1);
@@ -190,11 +199,11 @@ public final class RemoteDisk implements FileDisk.Bytes {
       }
     }
     BlockCache.Entry wanted = entries.element();
-    fetching.execute(() -> fetch(new Blocks(geometry, segment, numbers), entries));
+    fetching.execute(() -> fetch(new BlockSet(geometry, segment, numbers), entries));
     return wanted;
   }
 
-  private void fetch(Blocks blocks, Queue<BlockCache.Entry> missing) {
+  private void fetch(BlockSet blocks, Queue<BlockCache.Entry> missing) {
     long began = System.nanoTime();
     IOException problem = new IOException("the request for blocks has ended early");
     try {
@@ -212,7 +221,8 @@ public final class RemoteDisk implements FileDisk.Bytes {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      // Report the error only for the first missing block. Readers of the others request them again.
+      // Report the error only for the first missing block. Readers of the others request them
+      // again.
       for (BlockCache.Entry entry : missing) {
         cache.giveUp(entry, entry == missing.peek() ? Optional.of(problem) : Optional.empty());
       }

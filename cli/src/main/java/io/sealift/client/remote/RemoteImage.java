@@ -15,22 +15,26 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class RemoteImage implements AutoCloseable {
   private final ImageJson description;
-  private final List<AgentBlocks> disks;
+  private final List<AgentBlockSource> disks;
   private final Runnable release;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  RemoteImage(ImageJson description, List<AgentBlocks> disks, Runnable release) {
+  RemoteImage(ImageJson description, List<AgentBlockSource> disks, Runnable release) {
     this.description = description;
     this.disks = disks;
     this.release = release;
   }
 
-  /** Opens one of the image's disks. Waits during an outage, like {@link RemoteDisk#read}.
- *
+  /**
+   * Opens one of the image's disks. Waits during an outage, like {@link RemoteDisk#read}.
+   *
    * @param number 0 is the system disk
-   * @param digest the expected digest, if known. It pins the content, because the cluster could map the image's id to other bytes 
- * @throws FailureException with {@code SOURCE_GONE} for an unknown number or another digest, {@code TICKET_REFUSED} if access is denied, {@code SOURCE_CORRUPT} for damaged data, or {@code CANCELLED} on an interrupt
- */
+   * @param digest the expected digest, if known. It pins the content, because the cluster could map
+   *     the image's id to other bytes
+   * @throws FailureException with {@code SOURCE_GONE} for an unknown number or another digest,
+   *     {@code TICKET_REFUSED} if access is denied, {@code SOURCE_CORRUPT} for damaged data, or
+   *     {@code CANCELLED} on an interrupt
+   */
   public RemoteDisk disk(int number, Optional<DiskDigest> digest) throws FailureException {
     String version = ImageNames.version(description);
     if (number >= disks.size()) {

@@ -2,10 +2,10 @@ package io.sealift.client.remote;
 
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.report.Notes;
-import io.sealift.client.site.Site;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteCatalog;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteClient;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.ImageId;
@@ -15,9 +15,9 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,45 +43,50 @@ public final class RemoteImages implements AutoCloseable {
   /** An image without readers stays open for up to twice this time. */
   private static final Duration IDLE = Duration.ofMinutes(1);
 
-  /** The timeout for coordinator requests, so that an image unknown to the site fails within 5 seconds even over a dead link. */
+  /**
+   * The timeout for coordinator requests, so that an image unknown to the site fails within 5
+   * seconds even over a dead link.
+   */
   static final Duration OFFICE_LIMIT = Duration.ofSeconds(4);
 
-  private static final class Opened {
+  private static final class OpenImage {
     final ImageJson description;
-    final ImageAccess access;
-    final List<AgentBlocks> disks = new ArrayList<>();
+    final ImageReadLease access;
+    final List<AgentBlockSource> disks = new ArrayList<>();
     int readers;
     boolean wasUsed;
 
-    Opened(ImageJson description, ImageAccess access) {
+    OpenImage(ImageJson description, ImageReadLease access) {
       this.description = description;
       this.access = access;
     }
 
     void close() {
-      disks.forEach(AgentBlocks::close);
+      disks.forEach(AgentBlockSource::close);
       access.close();
     }
   }
 
-  private final Sites sites;
+  private final SiteRequestRouter sites;
   private final ApiClient client;
   private final String region;
   private final Predicate<ImageJson> chosen;
-  private final Notes notes;
+  private final UserMessages notes;
   private final BlockCache cache =
       new BlockCache(Math.min(CACHE_BYTES, Runtime.getRuntime().maxMemory() * 2 / 3));
-  private final Map<ImageId, Opened> opened = new HashMap<>();
+  private final Map<ImageId, OpenImage> opened = new HashMap<>();
 
   private final AtomicReference<String> lastRefusal = new AtomicReference<>("");
-  private final Schedule sweep = new Schedule("idle-images");
+  private final BackgroundScheduler sweep = new BackgroundScheduler("idle-images");
 
-  /** Creates the collection, which opens images on demand.
- *
+  /**
+   * Creates the collection, which opens images on demand.
+   *
    * @param chosen selects images by their descriptions. All others count as unknown
    * @param notes gets a line for people when reads wait, fail or change their region; on any thread
    */
-  public RemoteImages(Sites sites, String region, Predicate<ImageJson> chosen, Notes notes) {
+  public RemoteImages(
+      SiteRequestRouter sites, String region, Predicate<ImageJson> chosen, UserMessages notes) {
     this.sites = sites;
     this.client = sites.client();
     this.region = region;
@@ -90,23 +95,28 @@ public final class RemoteImages implements AutoCloseable {
     sweep.repeat(IDLE, IDLE, this::closeIdle);
   }
 
-  /** Checks with the coordinator that the image may be read.
- *
- * @throws RestFailure if access is definitely refused; temporary refusals are ignored */
+  /**
+   * Checks with the coordinator that the image may be read.
+   *
+   * @throws RestFailure if access is definitely refused; temporary refusals are ignored
+   */
   public static void requireReadable(ApiClient client, ImageJson image)
       throws IOException, InterruptedException {
     try {
       client.withTimeout(Duration.ZERO).call(TransferApi.READ_IMAGE.of(image.imageId()));
     } catch (RestFailure e) {
-      if (e.isDecision()) {
+      if (e.isFinalRefusal()) {
         throw e;
       }
     }
   }
 
-  /** Describes the site's images, the newest first. Shared ones follow. 
- * @throws FailureException with {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED} on an interrupt
- */
+  /**
+   * Describes the site's images, the newest first. Shared ones follow.
+   *
+   * @throws FailureException with {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED}
+   *     on an interrupt
+   */
   public List<ImageJson> list() throws FailureException {
     return ask(this::listAtSite, this::listAtOffice).orElseThrow(this::unknown).stream()
         .filter(chosen)
@@ -114,7 +124,7 @@ public final class RemoteImages implements AutoCloseable {
         .toList();
   }
 
-  private List<ImageJson> listAtSite(Site site) throws IOException, InterruptedException {
+  private List<ImageJson> listAtSite(SiteClient site) throws IOException, InterruptedException {
     SiteCatalog all = site.list(Optional.empty());
     return all.images().stream()
         .map(SiteImage::image)
@@ -139,12 +149,15 @@ public final class RemoteImages implements AutoCloseable {
             && image.sourceImageId().isPresent());
   }
 
-  /** Opens an image. The caller must close it. 
- * @throws FailureException with {@code SOURCE_GONE} for an unknown image, {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED} on an interrupt
- */
+  /**
+   * Opens an image. The caller must close it.
+   *
+   * @throws FailureException with {@code SOURCE_GONE} for an unknown image, {@code TICKET_REFUSED}
+   *     if access is denied, or {@code CANCELLED} on an interrupt
+   */
   public RemoteImage open(ImageId id) throws FailureException {
     synchronized (this) {
-      Opened known = opened.get(id);
+      OpenImage known = opened.get(id);
       if (known != null) {
         return share(known);
       }
@@ -159,7 +172,7 @@ public final class RemoteImages implements AutoCloseable {
     if (disks == 0) {
       // A failed copy has no disks, but its source may be readable.
       disks =
-          ask(site -> site.offer(id), () -> ImageAccess.askOffice(sites, description))
+          ask(site -> site.offer(id), () -> ImageReadLease.askOffice(sites, description))
               .orElseThrow(this::unknown)
               .disks()
               .size();
@@ -168,28 +181,28 @@ public final class RemoteImages implements AutoCloseable {
   }
 
   private synchronized RemoteImage add(ImageId id, ImageJson description, int disks) {
-    Opened image =
+    OpenImage image =
         opened.computeIfAbsent(
-            id, any -> new Opened(description, new ImageAccess(sites, description, notes)));
+            id, any -> new OpenImage(description, new ImageReadLease(sites, description, notes)));
     while (image.disks.size() < disks) {
-      image.disks.add(new AgentBlocks(image.access, image.disks.size(), cache));
+      image.disks.add(new AgentBlockSource(image.access, image.disks.size(), cache));
     }
     return share(image);
   }
 
-  private RemoteImage share(Opened image) {
+  private RemoteImage share(OpenImage image) {
     image.readers++;
     return new RemoteImage(image.description, List.copyOf(image.disks), () -> release(image));
   }
 
-  private synchronized void release(Opened image) {
+  private synchronized void release(OpenImage image) {
     image.readers--;
     image.wasUsed = true;
   }
 
   private synchronized void closeIdle() {
-    for (Iterator<Opened> all = opened.values().iterator(); all.hasNext(); ) {
-      Opened image = all.next();
+    for (Iterator<OpenImage> all = opened.values().iterator(); all.hasNext(); ) {
+      OpenImage image = all.next();
       if (image.readers == 0 && !image.wasUsed) {
         image.close();
         all.remove();
@@ -204,22 +217,27 @@ public final class RemoteImages implements AutoCloseable {
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);
   }
 
-  /** Asks the site or the coordinator, retrying during outages. Empty if the image is not found. Takes no lock, so callers do not block each other. */
-  private <A> Optional<A> ask(Sites.AtSite<A> atSite, Sites.AtOffice<A, IOException> atOffice)
+  /**
+   * Asks the site or the coordinator, retrying during outages. Empty if the image is not found.
+   * Takes no lock, so callers do not block each other.
+   */
+  private <A> Optional<A> ask(
+      SiteRequestRouter.SiteCall<A> atSite,
+      SiteRequestRouter.HeadOfficeCall<A, IOException> atOffice)
       throws FailureException {
     try {
-      for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+      for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
         try {
           return Optional.of(sites.ask(Optional.of(region), atSite, atOffice));
         } catch (IOException e) {
-          if (e instanceof RestFailure no && no.isDecision() && no.isNotFound()) {
+          if (e instanceof RestFailure no && no.isFinalRefusal() && no.isNotFound()) {
             return Optional.empty();
           }
-          String reason = ImageAccess.reason(e);
+          String reason = ImageReadLease.reason(e);
           if (!lastRefusal.getAndSet(reason).equals(reason)) {
             notes.warn(reason);
           }
-          if (RestFailure.isDecision(e)) {
+          if (RestFailure.isFinalRefusal(e)) {
             throw new FailureException(FailureCode.TICKET_REFUSED, reason, e);
           }
         }
@@ -233,7 +251,7 @@ public final class RemoteImages implements AutoCloseable {
   public void close() {
     sweep.close();
     synchronized (this) {
-      opened.values().forEach(Opened::close);
+      opened.values().forEach(OpenImage::close);
       opened.clear();
     }
   }

@@ -4,7 +4,7 @@ import io.sealift.protocol.api.Remedy;
 import java.util.Optional;
 
 /** Ends a command with one line for its user and an exit code. */
-public final class CommandFailure extends Exception implements Advised {
+public final class CommandFailure extends Exception implements FailureWithRemedy {
   private final ExitCode exitCode;
   private transient Optional<Remedy> remedy = Optional.empty();
 
@@ -55,7 +55,10 @@ public final class CommandFailure extends Exception implements Advised {
     return new CommandFailure(ExitCode.FAILED, message, cause);
   }
 
-  /** Attaches a remedy: a command that the user can run. Use this instead of writing the command into the message. */
+  /**
+   * Attaches a remedy: a command that the user can run. Use this instead of writing the command
+   * into the message.
+   */
   public CommandFailure with(Remedy command) {
     remedy = Optional.of(command);
     return this;

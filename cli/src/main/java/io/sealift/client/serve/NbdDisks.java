@@ -30,7 +30,10 @@ public record NbdDisks(RemoteImages images) implements NbdExports {
         .toList();
   }
 
-  /** Returns an export name that includes the disk's digest, so that it cannot be opened with other content. */
+  /**
+   * Returns an export name that includes the disk's digest, so that it cannot be opened with other
+   * content.
+   */
   public static String pinnedName(ImageJson image, int disk) {
     return namesOf(image).get(disk) + "/" + image.disks().get(disk).digest();
   }

@@ -11,7 +11,7 @@ import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ public final class SavedSites {
 
   private final ApiClient client;
   private final Optional<Path> file;
-  private volatile Optional<Known> known;
+  private volatile Optional<CachedSites> known;
   private volatile boolean isWritten;
 
   /**
@@ -44,7 +44,7 @@ public final class SavedSites {
    *
    * @param session the caller
    */
-  public record Known(SessionJson session, List<SavedSite> sites) {
+  public record CachedSites(SessionJson session, List<SavedSite> sites) {
     Optional<SavedSite> site(String region) {
       return sites.stream().filter(site -> site.region().value().equals(region)).findFirst();
     }
@@ -72,8 +72,8 @@ public final class SavedSites {
     return SavedContexts.directory(environment).map(own -> own.resolve("sites").resolve(name));
   }
 
-  private static Optional<Known> read(Path file) {
-    return ClientCodec.file(file, Known.class).readOrEmpty();
+  private static Optional<CachedSites> read(Path file) {
+    return ClientCodec.file(file, CachedSites.class).readOrEmpty();
   }
 
   /** Deletes the file of a context with these variables. */
@@ -112,7 +112,7 @@ public final class SavedSites {
   /** Fails if this host knows nothing only because its file needs a newer release. */
   void requireUsable() throws IOException {
     if (file.isPresent()) {
-      var unused = ClientCodec.file(file.get(), Known.class).readUnlessDamaged();
+      var unused = ClientCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
     }
   }
 
@@ -120,7 +120,7 @@ public final class SavedSites {
     return text.replaceAll("[^A-Za-z0-9.-]+", "_");
   }
 
-  public Optional<Known> known() {
+  public Optional<CachedSites> known() {
     return known;
   }
 
@@ -136,12 +136,12 @@ public final class SavedSites {
 
   synchronized void save(SitesJson answer) {
     // Read the file again, because another process may have saved further agents.
-    Known merged = merge(file.flatMap(SavedSites::read).or(() -> known), answer);
+    CachedSites merged = merge(file.flatMap(SavedSites::read).or(() -> known), answer);
     known = Optional.of(merged);
     try {
       if (file.isPresent()) {
         Directories.createPrivate(Directories.of(file.get()));
-        ClientCodec.file(file.get(), Known.class).update(merged);
+        ClientCodec.file(file.get(), CachedSites.class).update(merged);
         isWritten = true;
       }
     } catch (IOException e) {
@@ -168,7 +168,7 @@ public final class SavedSites {
               < 0) {
         return false;
       }
-      RootPaths.requireSafeLocation(file.get());
+      RootPathChecks.requireSafeLocation(file.get());
       Files.setLastModifiedTime(file.get(), FileTime.from(now));
       return true;
     } catch (IOException e) {
@@ -180,9 +180,9 @@ public final class SavedSites {
    * Merges a coordinator's response into the cache. Keeps the agents of removed regions, so that
    * their VMs still start, and the old signing keys of lagging sites.
    */
-  static Known merge(Optional<Known> old, SitesJson answer) {
+  static CachedSites merge(Optional<CachedSites> old, SitesJson answer) {
     Map<RegionId, SavedSite> sites = new LinkedHashMap<>();
-    for (SavedSite site : old.map(Known::sites).orElse(List.of())) {
+    for (SavedSite site : old.map(CachedSites::sites).orElse(List.of())) {
       if (!site.agents().isEmpty()) {
         sites.put(
             site.region(), new SavedSite(site.region(), site.agents(), site.signingKeys(), false));
@@ -198,6 +198,6 @@ public final class SavedSites {
           before != null && site.agents().isEmpty() ? before.agents() : site.agents();
       sites.put(site.region(), new SavedSite(site.region(), agents, List.copyOf(keys), true));
     }
-    return new Known(answer.session(), List.copyOf(sites.values()));
+    return new CachedSites(answer.session(), List.copyOf(sites.values()));
   }
 }

@@ -9,12 +9,12 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
-import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerFormatPrefix;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.view.HostApi;
@@ -60,7 +60,10 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     return new SiteCatalog(site.region(), account, images);
   }
 
-  /** Decodes a signed image. An unreadable one fails the whole list, because skipping it could make an older version look like the latest. */
+  /**
+   * Decodes a signed image. An unreadable one fails the whole list, because skipping it could make
+   * an older version look like the latest.
+   */
   private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
     try {
       return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
@@ -70,22 +73,26 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   }
 
   /** Returns the query for the images that {@link #find} needs to resolve this text. */
-  static HostApi.ImageChoice choiceFor(String text) {
+  static HostApi.ImageSelector choiceFor(String text) {
     if (WHOLE_ID.matcher(text).matches()) {
-      return new HostApi.ImageChoice(Optional.empty(), Optional.of(new ImageId(text)));
+      return new HostApi.ImageSelector(Optional.empty(), Optional.of(new ImageId(text)));
     }
     Optional<String> name = ImageName.parse(text).map(ImageName::name);
-    return new HostApi.ImageChoice(
+    return new HostApi.ImageSelector(
         PART_OF_ID.matcher(text).matches() ? Optional.empty() : name, Optional.empty());
   }
 
-  /** Finds the image that a name, an id or the beginning of an id means. 
- * @throws RestFailure with status 404 unless exactly one image matches
- */
+  /**
+   * Finds the image that a name, an id or the beginning of an id means.
+   *
+   * @throws RestFailure with status 404 unless exactly one image matches
+   */
   public SiteImage find(String text) throws RestFailure {
     // A text that looks like an id is never a name, so that a deleted image finds no other one.
     Optional<SiteImage> named =
-        WHOLE_ID.matcher(text).matches() ? Optional.empty() : ImageName.parse(text).flatMap(this::named);
+        WHOLE_ID.matcher(text).matches()
+            ? Optional.empty()
+            : ImageName.parse(text).flatMap(this::named);
     boolean mayBeId = WHOLE_ID.matcher(text).matches() || PART_OF_ID.matcher(text).matches();
     List<SiteImage> found =
         Stream.concat(
@@ -95,7 +102,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
             .toList();
     if (found.size() > 1) {
       throw RestFailure.of(
-          Refusal.of(Reason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
+          Refusal.of(RefusalReason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
     }
     return found.stream().findFirst().orElseThrow(() -> missing(text));
   }
@@ -104,7 +111,8 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // A bare name must be the caller's image, and only owners see a key name. The cached account may be another access key's.
+        // A bare name must be the caller's image, and only owners see a key name. The cached
+        // account may be another access key's.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -130,7 +138,13 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
   /** Describes an image as a coordinator would for this text, but without its other copies. */
   static ImageFound found(String text, SiteImage entry) {
     ImageJson image = entry.image();
-    Optional<String> notice = Optional.empty(); if (image.withdrawn().orElse(false)) { notice = Optional.of(ImageNames.version(image) + " is withdrawn"); } else if (!text.equals(image.imageId().value()) && ImageName.parse(text).filter(SiteCatalog::meansLatest).isPresent()) { notice = entry.notice(); }
+    Optional<String> notice = Optional.empty();
+    if (image.withdrawn().orElse(false)) {
+      notice = Optional.of(ImageNames.version(image) + " is withdrawn");
+    } else if (!text.equals(image.imageId().value())
+        && ImageName.parse(text).filter(SiteCatalog::meansLatest).isPresent()) {
+      notice = entry.notice();
+    }
     return new ImageFound(image, List.of(image), notice);
   }
 
@@ -146,14 +160,14 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     Optional<NewerReleaseException> newer =
         ImageName.parse(text)
             .flatMap(ImageName::digest)
-            .flatMap(digest -> LaterPrefix.of(digest, ImageDigest.PREFIX));
+            .flatMap(digest -> NewerFormatPrefix.of(digest, ImageDigest.PREFIX));
     if (newer.isPresent()) {
       return RestFailure.of(
-          Refusal.of(Reason.INVALID, "", "this digest " + newer.get().getMessage()));
+          Refusal.of(RefusalReason.INVALID, "", "this digest " + newer.get().getMessage()));
     }
     return RestFailure.of(
         Refusal.of(
-            Reason.NOT_FOUND,
+            RefusalReason.NOT_FOUND,
             "",
             "region %s has no image \"%s\" for this access key".formatted(region, text)));
   }

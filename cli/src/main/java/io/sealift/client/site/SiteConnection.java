@@ -7,10 +7,10 @@ import io.sealift.model.RegionId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.dial.Way;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.ApiRoute;
@@ -20,7 +20,7 @@ import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.Greeting;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.security.signature.AccessKey;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -29,7 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** An authenticated agent, with this host's response to its challenge. The response expires after 30 minutes, or when the agent restarts. Thread-safe. */
+/**
+ * An authenticated agent, with this host's response to its challenge. The response expires after 30
+ * minutes, or when the agent restarts. Thread-safe.
+ */
 record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting, HostProof proof) {
   /** The TCP connect timeout. The agent is at the same site, so this allows for one lost packet. */
   private static final Duration REACH = Duration.ofMillis(1500);
@@ -40,24 +43,29 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
   private static final int MAX_ANSWER_BYTES = 8 << 10;
   private static final int MAX_LIST_BYTES = 128 << 20;
 
-  /** Authenticates an agent, and answers its challenge only if the agent's saved key has signed its TLS certificate. */
+  /**
+   * Authenticates an agent, and answers its challenge only if the agent's saved key has signed its
+   * TLS certificate.
+   */
   static SiteConnection greet(RegionId region, SiteAgentJson agent, AccessKey key, Proxies proxies)
       throws IOException, InterruptedException {
-    List<Way> left =
+    List<DialRoute> left =
         new ArrayList<>(
             new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
-      // Try routes until a greeting verifies, because an address may belong to another machine in this network.
+      // Try routes until a greeting verifies, because an address may belong to another machine in
+      // this network.
       Dialer rest = new Dialer(left);
-      var anybody = new HttpTarget(rest, CertificateTrust.context(any -> {}).getSocketFactory());
+      var anybody =
+          new HttpTarget(rest, LeafCertificateTrust.context(any -> {}).getSocketFactory());
       HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
         // Reuse the connection that the greeting has authenticated, to save a TLS handshake.
         HttpTarget server =
             anybody.pinnedTo(
-                CertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
+                LeafCertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
         HostProof proof = HostProof.of(key, region, greeting.challenge());
         if (HostProof.parse(proof.text()).isEmpty()) {
           throw new IOException("its greeting is malformed");
@@ -83,7 +91,7 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
       // The peer is not authenticated yet, so its refusal must not count as the site's.
       throw new IOException("it does not greet: " + e.reason(), e);
     }
-    String shown = CertificateTrust.sha256(call.connection().certificate());
+    String shown = LeafCertificateTrust.sha256(call.connection().certificate());
     if (!greeting.certificateSha256().equals(shown)
         || !greeting.challenge().startsWith(shown)
         || !greeting.isOf(region, agent.publicKey())) {
@@ -110,7 +118,7 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
 
   private static <A> A send(HttpCall call, ApiRoute<?, A> route, byte[] body)
       throws IOException, InterruptedException {
-    HttpAnswer answer =
+    BufferedResponse answer =
         call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_ANSWER_BYTES);
     if (answer.status() == HttpURLConnection.HTTP_OK) {
       try {

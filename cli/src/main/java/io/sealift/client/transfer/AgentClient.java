@@ -15,23 +15,23 @@ import io.sealift.model.FailureException;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.HiddenFaults;
+import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxyException;
-import io.sealift.net.dial.Way;
 import io.sealift.net.http.BlockConnection;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.SegmentTransfer;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.cipher.TransferCipher;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -75,17 +75,17 @@ public final class AgentClient {
   private final Duration stallLimit;
 
   /** A transfer that the agent expects at its block port. */
-  record Announced(Dialer port, String transferId) {
+  record AnnouncedTransfer(Dialer port, String transferId) {
     Endpoint endpoint() {
       return port.endpoint();
     }
   }
 
-  private record CodedReason(Open<FailureCode> code, String message) {
+  private record AgentError(OpenEnum<FailureCode> code, String message) {
     /** Returns empty for a refusal that is only a line of text. */
-    static Optional<CodedReason> of(String body) {
+    static Optional<AgentError> of(String body) {
       try {
-        return Optional.of(ApiJson.decode(body.getBytes(UTF_8), CodedReason.class));
+        return Optional.of(ApiJson.decode(body.getBytes(UTF_8), AgentError.class));
       } catch (IOException e) {
         return Optional.empty();
       }
@@ -97,7 +97,7 @@ public final class AgentClient {
     }
 
     String words() {
-      return "%s (%s)".formatted(quoted(message), Quotation.value(code.text()));
+      return "%s (%s)".formatted(quoted(message), UntrustedText.value(code.text()));
     }
   }
 
@@ -112,11 +112,11 @@ public final class AgentClient {
     server =
         new HttpTarget(
             ports.control().orThrough(offer.proxies()),
-            CertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
+            LeafCertificateTrust.pinned(offer.certificateSha256()).getSocketFactory());
   }
 
   @FunctionalInterface
-  interface Conversation {
+  interface ChannelAction {
     void on(SealedChannel channel) throws FailureException;
   }
 
@@ -128,7 +128,7 @@ public final class AgentClient {
   void upload(
       TransferOffer.OfferedDisk disk,
       SegmentSender sender,
-      Transfer transfer,
+      TransferMode transfer,
       SegmentSender.Meter meter,
       LongConsumer stored)
       throws IOException, InterruptedException, FailureException {
@@ -144,18 +144,18 @@ public final class AgentClient {
 
   /** Starts the download of one segment that holds data, and lets the caller receive it. */
   void download(
-      TransferOffer.OfferedDisk disk, int segment, Transfer transfer, Conversation receiver)
+      TransferOffer.OfferedDisk disk, int segment, TransferMode transfer, ChannelAction receiver)
       throws IOException, InterruptedException, FailureException {
     transfer(disk, path("downloads", disk, Integer.toString(segment)), transfer, receiver);
   }
 
   /** Announces the transfer of one segment with a new key, and runs it. */
   private void transfer(
-      TransferOffer.OfferedDisk disk, String path, Transfer transfer, Conversation work)
+      TransferOffer.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
       throws IOException, InterruptedException, FailureException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
-    Announced ready = announce(disk, path, transfer, key);
-    try (AgentWire wire = AgentWire.open(ready, path, timeouts());
+    AnnouncedTransfer ready = announce(disk, path, transfer, key);
+    try (BlockPortStream wire = BlockPortStream.open(ready, path, timeouts());
         SealedChannel channel =
             new SealedChannel(
                 wire, TransferCipher.ofClient(key), AgentClient::requireNoInterrupt)) {
@@ -164,17 +164,19 @@ public final class AgentClient {
       throw refusal(e);
     } catch (FailureException e) {
       if (e.code() == FailureCode.SOURCE_UNREACHABLE) {
-        HiddenFaults.requireNone(e, ready.port(), PortKind.BLOCK, Optional.empty());
+        PathFaultDetector.requireNone(e, ready.port(), PortKind.BLOCK, Optional.empty());
       }
       throw e;
     }
   }
 
-/** Opens a session for random reads of a disk.
- * @throws AgentBusyException if the agent has no free slot
- * @throws TransferRefusedException if the agent refuses permanently
- */
-  public ReadSession read(TransferOffer.OfferedDisk disk, Transfer transfer)
+  /**
+   * Opens a session for random reads of a disk.
+   *
+   * @throws AgentBusyException if the agent has no free slot
+   * @throws TransferRefusedException if the agent refuses permanently
+   */
+  public ReadSession read(TransferOffer.OfferedDisk disk, TransferMode transfer)
       throws IOException, InterruptedException {
     byte[] key = new byte[TransferCipher.KEY_LENGTH];
     return new ReadSession(
@@ -182,14 +184,14 @@ public final class AgentClient {
   }
 
   /** Fills the array with a new key, and gives it to the agent. */
-  private Announced announce(
-      TransferOffer.OfferedDisk disk, String path, Transfer transfer, byte[] key)
+  private AnnouncedTransfer announce(
+      TransferOffer.OfferedDisk disk, String path, TransferMode transfer, byte[] key)
       throws IOException, InterruptedException {
     random.nextBytes(key);
     SegmentTransfer.Start start =
         new SegmentTransfer.Start(Base64.getEncoder().encodeToString(key), Optional.of(transfer));
     HttpCall call = prepare("POST", path, disk);
-    HttpAnswer answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
+    BufferedResponse answer = send(call, ApiJson.encode(start), MAX_ANSWER_BYTES);
     return ready(answer, call.connection().way());
   }
 
@@ -201,9 +203,9 @@ public final class AgentClient {
    * Takes only the port from the agent's answer, so that an agent cannot send the client to another
    * machine.
    */
-  Announced ready(HttpAnswer answer, Way proved) throws IOException {
+  AnnouncedTransfer ready(BufferedResponse answer, DialRoute proved) throws IOException {
     SegmentTransfer.Ready ready = decode(answer, SegmentTransfer.Ready.class);
-    return new Announced(ports.block(proved, ready.endpoint().port()), ready.transferId());
+    return new AnnouncedTransfer(ports.block(proved, ready.endpoint().port()), ready.transferId());
   }
 
   static void requireNoInterrupt() throws FailureException {
@@ -212,12 +214,14 @@ public final class AgentClient {
     }
   }
 
-  /** Returns the list of a disk's segments, after checking it against the coordinator's digest. 
- * @throws WrongDataException if the list is malformed, or does not match the digest
- */
+  /**
+   * Returns the list of a disk's segments, after checking it against the coordinator's digest.
+   *
+   * @throws CorruptDataException if the list is malformed, or does not match the digest
+   */
   public DiskHashes hashes(TransferOffer.OfferedDisk disk)
       throws IOException, InterruptedException {
-    HttpAnswer answer =
+    BufferedResponse answer =
         send(prepare("GET", path("downloads", disk, "hashes"), disk), new byte[0], MAX_LIST_BYTES);
     DiskHashes hashes;
     try {
@@ -226,7 +230,7 @@ public final class AgentClient {
     } catch (UpgradeNeededException e) {
       throw e;
     } catch (IOException | IllegalArgumentException | MessageFormatException e) {
-      throw new WrongDataException("the list of segments is malformed", e);
+      throw new CorruptDataException("the list of segments is malformed", e);
     }
     try {
       hashes.require(disk.digest().orElseThrow());
@@ -242,11 +246,11 @@ public final class AgentClient {
       return proxy;
     }
     return e.code().blamesSource()
-        ? new WrongDataException(String.valueOf(e.getMessage()), e)
+        ? new CorruptDataException(String.valueOf(e.getMessage()), e)
         : LocalFileException.of(e);
   }
 
-  private static <T> T decode(HttpAnswer answer, Class<T> type) throws IOException {
+  private static <T> T decode(BufferedResponse answer, Class<T> type) throws IOException {
     try {
       return ApiJson.decode(answer, type);
     } catch (NewerReleaseException e) {
@@ -268,14 +272,14 @@ public final class AgentClient {
         stallLimit);
   }
 
-  private HttpAnswer send(HttpCall call, byte[] body, int maxBytes)
+  private BufferedResponse send(HttpCall call, byte[] body, int maxBytes)
       throws IOException, InterruptedException {
-    HttpAnswer answer;
+    BufferedResponse answer;
     try {
       answer = call.send(body, maxBytes);
     } catch (IOException e) {
       if (!(e instanceof ProxyException || e instanceof SocketTimeoutException)) {
-        HiddenFaults.requireNone(e, server.dialer(), PortKind.CONTROL, server.trust());
+        PathFaultDetector.requireNone(e, server.dialer(), PortKind.CONTROL, server.trust());
       }
       if (call.isConnected() || e instanceof SSLException || e instanceof ProxyException) {
         throw e;
@@ -302,17 +306,17 @@ public final class AgentClient {
 
   private static IOException refusal(int status, byte[] body) {
     String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
-    Optional<CodedReason> coded = CodedReason.of(reason);
-    Optional<FailureCode> code = coded.flatMap(CodedReason::knownCode);
+    Optional<AgentError> coded = AgentError.of(reason);
+    Optional<FailureCode> code = coded.flatMap(AgentError::knownCode);
     String words =
         coded
-            .map(CodedReason::words)
+            .map(AgentError::words)
             .orElse(reason.isEmpty() ? "the agent answered with status " + status : quoted(reason));
     if (status == NO_SPACE) {
       return new RegionFullException(words);
     }
     if (code.filter(FailureCode::blamesSource).isPresent()) {
-      return new WrongDataException(words);
+      return new CorruptDataException(words);
     }
     if (status == TOO_MANY) {
       return new AgentBusyException(words);
@@ -331,6 +335,6 @@ public final class AgentClient {
   }
 
   private static String quoted(String reason) {
-    return new Quotation(reason).by("the agent");
+    return new UntrustedText(reason).by("the agent");
   }
 }

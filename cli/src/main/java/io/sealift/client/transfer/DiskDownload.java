@@ -1,13 +1,13 @@
 package io.sealift.client.transfer;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.transfer.ChannelSource;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.LocalFileException;
@@ -17,7 +17,7 @@ import io.sealift.client.layout.DiskLayout;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -40,7 +40,7 @@ public final class DiskDownload {
   private final int number;
 
   private final SnapshotGeometry geometry;
-  private final Route route;
+  private final DownloadSettings route;
   private final SegmentTransfers transfers;
 
   private final AtomicLong done = new AtomicLong();
@@ -48,23 +48,24 @@ public final class DiskDownload {
 
   private volatile Optional<DiskHashes> list = Optional.empty();
 
-  private Supplier<OlderVersion> older = OlderVersion::none;
+  private Supplier<DeltaBase> older = DeltaBase::none;
   private boolean continues;
   private boolean isErasing;
   private volatile boolean damaged;
 
-  /** The offers and transfer settings that the downloads of one image's disks share.
- *
+  /**
+   * The offers and transfer settings that the downloads of one image's disks share.
+   *
    * @param timeout a download fails if no block arrives for this long
    */
-  public record Route(
+  public record DownloadSettings(
       TransferOffer first,
       TransferOffer.Source offers,
       int connections,
       Duration timeout,
-      Transfer transfer) {}
+      TransferMode transfer) {}
 
-  public DiskDownload(Route route, int number) {
+  public DiskDownload(DownloadSettings route, int number) {
     this.route = route;
     this.number = number;
     this.geometry = route.first().disks().get(number).geometry();
@@ -84,7 +85,7 @@ public final class DiskDownload {
   public DiskHashes hashes(TransferProgress progress) throws IOException, InterruptedException {
     if (list.isEmpty()) {
       transfers.run(
-          List.of(new SegmentTransfers.Piece(number, 0)),
+          List.of(new SegmentTransfers.SegmentRef(number, 0)),
           (agent, offered, piece) -> list = Optional.of(withSameGeometry(agent.hashes(offered))),
           done::get,
           progress::retrying);
@@ -92,7 +93,10 @@ public final class DiskDownload {
     return list.orElseThrow();
   }
 
-  /** Requires the verified segment list to have the geometry of the first offer, which was not verified. */
+  /**
+   * Requires the verified segment list to have the geometry of the first offer, which was not
+   * verified.
+   */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
       throw new TransferRefusedException(
@@ -114,11 +118,11 @@ public final class DiskDownload {
    * Completes a file, and makes it durable. Bytes of an earlier export stay only if their segment
    * matches the digest.
    *
-   * @param replaced if this file exists, equal blocks are taken from it 
- * @throws LocalFileException if the file cannot be written
- * @throws WrongDataException if no reachable copy matches the digest
- */
-  public void toFile(PartialDisk part, Path replaced, TransferProgress progress)
+   * @param replaced if this file exists, equal blocks are taken from it
+   * @throws LocalFileException if the file cannot be written
+   * @throws CorruptDataException if no reachable copy matches the digest
+   */
+  public void toFile(PartialExportFile part, Path replaced, TransferProgress progress)
       throws IOException, InterruptedException {
     continues = !part.isEmpty();
     part.writeFrame();
@@ -144,16 +148,18 @@ public final class DiskDownload {
           });
     } finally {
       // Drop the delta base, because its file is closed now.
-      older = OlderVersion::none;
+      older = DeltaBase::none;
     }
     part.sync();
   }
 
   /**
-   * Overwrites the start of a device with the raw disk, durably. The device's old content is the delta base. 
- * @throws LocalFileException if the device cannot be written
- * @throws WrongDataException if no reachable copy matches the digest
- */
+   * Overwrites the start of a device with the raw disk, durably. The device's old content is the
+   * delta base.
+   *
+   * @throws LocalFileException if the device cannot be written
+   * @throws CorruptDataException if no reachable copy matches the digest
+   */
   public void toDevice(OutputDevice device, TransferProgress progress)
       throws IOException, InterruptedException {
     try (DiskFile old = DiskFile.open(device.path(), geometry.sizeBytes())) {
@@ -185,16 +191,17 @@ public final class DiskDownload {
   }
 
   /**
-   * Writes a raw or qcow2 file from its first byte to its last. The route must have one connection. 
- * @throws LocalFileException if the stream cannot be written
- * @throws WrongDataException if no reachable copy matches the digest
- */
+   * Writes a raw or qcow2 file from its first byte to its last. The route must have one connection.
+   *
+   * @throws LocalFileException if the stream cannot be written
+   * @throws CorruptDataException if no reachable copy matches the digest
+   */
   public void toStream(WritableByteChannel stream, ImageFormat format, TransferProgress progress)
       throws IOException, InterruptedException {
     if (route.connections() != 1) {
       throw new IllegalStateException("a stream needs its segments in order");
     }
-    OrderedOutput output = new OrderedOutput(stream, layout(format, progress));
+    SequentialDiskWriter output = new SequentialDiskWriter(stream, layout(format, progress));
     run(
         dataSegments(progress),
         progress,
@@ -205,13 +212,13 @@ public final class DiskDownload {
     output.finish();
   }
 
-  private Blocks dataBlocks(int segment) {
+  private BlockSet dataBlocks(int segment) {
     return list.orElseThrow().dataBlocks(segment);
   }
 
   private List<Integer> dataSegments(TransferProgress progress)
       throws IOException, InterruptedException {
-    return hashes(progress).dataBlocks().stream().map(Blocks::segment).toList();
+    return hashes(progress).dataBlocks().stream().map(BlockSet::segment).toList();
   }
 
   private List<Integer> allSegments() {
@@ -219,12 +226,14 @@ public final class DiskDownload {
   }
 
   private void run(
-      Collection<Integer> segments, TransferProgress progress, SegmentTransfers.Mover mover)
+      Collection<Integer> segments,
+      TransferProgress progress,
+      SegmentTransfers.TransferAction mover)
       throws IOException, InterruptedException {
     long dataBytes = hashes(progress).dataBytes();
     long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
     transfers.run(
-        segments.stream().map(segment -> new SegmentTransfers.Piece(number, segment)).toList(),
+        segments.stream().map(segment -> new SegmentTransfers.SegmentRef(number, segment)).toList(),
         mover,
         () -> {
           progress.report(done.get(), total);
@@ -234,7 +243,7 @@ public final class DiskDownload {
   }
 
   /** Returns true if the file contains the correct segment. Otherwise, leaves only zeros there. */
-  private boolean keepOrErase(PartialDisk part, Disk present, int segment)
+  private boolean keepOrErase(PartialExportFile part, Disk present, int segment)
       throws IOException, FailureException {
     if (part.contains(segment)) {
       if (list.orElseThrow().contains(present.hashes(segment))) {
@@ -243,7 +252,7 @@ public final class DiskDownload {
       }
       damaged = true;
     }
-    Blocks blocks = present.dataBlocks(segment);
+    BlockSet blocks = present.dataBlocks(segment);
     for (int block : blocks.numbers()) {
       part.write(ByteBuffer.allocate(blocks.length(block)), geometry.blockOffset(segment, block));
     }
@@ -292,17 +301,17 @@ public final class DiskDownload {
           shown.addAndGet(block.length());
           done.addAndGet(block.length());
         };
-    Transfer transfer = route.offers().limit(offered.snapshotId(), route.transfer());
+    TransferMode transfer = route.offers().limit(offered.snapshotId(), route.transfer());
     boolean complete = false;
-    try (OlderVersion version = older.get()) {
+    try (DeltaBase version = older.get()) {
 
       agent.download(
           offered,
           segment,
           transfer,
           channel -> {
-            ChannelSource source =
-                new ChannelSource(channel, geometry, segment, received::addAndGet);
+            ChannelSegmentSource source =
+                new ChannelSegmentSource(channel, geometry, segment, received::addAndGet);
             list.orElseThrow().require(source.hashes());
             try (CheckedBlock buffer = new CheckedBlock(geometry.blockSizeBytes())) {
               SegmentReceiver receiver =
@@ -321,9 +330,12 @@ public final class DiskDownload {
     }
   }
 
-  /** Uses these bytes as the delta base, so that equal blocks are not downloaded. The size may differ. */
-  private void compareWith(FileDisk.Bytes bytes) {
-    if (route.transfer() == Transfer.FULL || bytes.sizeBytes() == 0) {
+  /**
+   * Uses these bytes as the delta base, so that equal blocks are not downloaded. The size may
+   * differ.
+   */
+  private void compareWith(FileDisk.SparseFile bytes) {
+    if (route.transfer() == TransferMode.FULL || bytes.sizeBytes() == 0) {
       return;
     }
     Disk old =
@@ -334,6 +346,6 @@ public final class DiskDownload {
                 geometry.blockSizeBytes(),
                 geometry.segmentSizeBytes()));
 
-    older = () -> OlderVersion.of(old);
+    older = () -> DeltaBase.of(old);
   }
 }

@@ -2,20 +2,20 @@ package io.sealift.client.transfer;
 
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadDiskJson;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.TransferApi.MismatchReport;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,14 +34,17 @@ import java.util.function.Consumer;
 public final class DownloadOffers implements TransferOffer.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
-  /** The minimum time between mismatch reports for a snapshot, since a VM may retry a bad block endlessly. Reports repeat, because a verification clears them. */
+  /**
+   * The minimum time between mismatch reports for a snapshot, since a VM may retry a bad block
+   * endlessly. Reports repeat, because a verification clears them.
+   */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final Sites sites;
+  private final SiteRequestRouter sites;
   private final ImageJson description;
   private final ImageId image;
   private final RegionId region;
-  private final Sites.AtOffice<DownloadJson, IOException> question;
+  private final SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question;
   private final Consumer<String> warnings;
 
   /** For each snapshot that was offered, the answer that named it. */
@@ -53,14 +56,15 @@ public final class DownloadOffers implements TransferOffer.Source {
   private volatile boolean prefersOffice;
   private volatile boolean isFromSite;
 
-  /** Creates a source of offers, without sending a request.
- *
+  /**
+   * Creates a source of offers, without sending a request.
+   *
    * @param question asks the head office for an offer
    */
   public DownloadOffers(
-      Sites sites,
+      SiteRequestRouter sites,
       ImageJson image,
-      Sites.AtOffice<DownloadJson, IOException> question,
+      SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question,
       Consumer<String> warnings) {
     this.sites = sites;
     this.description = image;
@@ -75,15 +79,17 @@ public final class DownloadOffers implements TransferOffer.Source {
     prefersOffice = true;
   }
 
-/** Fetches a new offer.
- * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
- */
+  /**
+   * Fetches a new offer.
+   *
+   * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
+   */
   public DownloadJson ask() throws IOException, InterruptedException {
     if (prefersOffice) {
       try {
         return sites.atOffice(this::askOffice);
       } catch (IOException e) {
-        if (RestFailure.isDecision(e)) {
+        if (RestFailure.isFinalRefusal(e)) {
           throw e;
         }
         prefersOffice = false;
@@ -101,13 +107,16 @@ public final class DownloadOffers implements TransferOffer.Source {
     return remember(answer, false);
   }
 
-  /** Verifies an offer's disks against the image's digest, and records the offer. Every offer must pass through here. */
+  /**
+   * Verifies an offer's disks against the image's digest, and records the offer. Every offer must
+   * pass through here.
+   */
   private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
     Optional<String> flaw =
-        DigestCheck.flaw(
+        DigestCheck.findMismatch(
             description, answer.disks().stream().map(DownloadDiskJson::digest).toList());
     if (flaw.isPresent()) {
-      throw RestFailure.of(Refusal.of(Reason.CONFLICT, "", flaw.get()));
+      throw RestFailure.of(Refusal.of(RefusalReason.CONFLICT, "", flaw.get()));
     }
     isFromSite = fromSite;
     answer.disks().forEach(disk -> answers.put(disk.snapshotId(), answer));
@@ -134,21 +143,24 @@ public final class DownloadOffers implements TransferOffer.Source {
    */
   public boolean isFinal(IOException problem) {
     return problem instanceof RestFailure failure
-        && failure.isDecision()
+        && failure.isFinalRefusal()
         && (isFromSite
             || !failure.isNotFound()
             || !(failure.getCause() instanceof NoCoordinatorException));
   }
 
   @Override
-  public Transfer limit(SnapshotId snapshot, Transfer wanted) {
-    Transfer setting = TransferOffer.transferOf(answer(snapshot).transfer());
+  public TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
+    TransferMode setting = TransferOffer.transferOf(answer(snapshot).transfer());
     return wanted.refusalUnder(setting).isPresent() ? setting : wanted;
   }
 
-  /** Reports a corrupt snapshot, and fails over to another copy. It never returns to a failed copy, so it cannot loop. */
+  /**
+   * Reports a corrupt snapshot, and fails over to another copy. It never returns to a failed copy,
+   * so it cannot loop.
+   */
   @Override
-  public void reject(SnapshotId snapshot, WrongDataException problem)
+  public void reject(SnapshotId snapshot, CorruptDataException problem)
       throws IOException, InterruptedException {
     boolean isFirst = faulty.add(snapshot);
     String line =
@@ -157,9 +169,9 @@ public final class DownloadOffers implements TransferOffer.Source {
     try {
       next = sites.atOffice(() -> reportAndAsk(snapshot));
     } catch (NoCoordinatorException e) {
-      throw new WrongDataException(line + "; another copy needs the head office", e);
+      throw new CorruptDataException(line + "; another copy needs the head office", e);
     } catch (RestFailure e) {
-      throw e.isDecision() ? failure(line + "; " + e.reason(), e) : e;
+      throw e.isFinalRefusal() ? failure(line + "; " + e.reason(), e) : e;
     }
     if (next.disks().stream().anyMatch(disk -> faulty.contains(disk.snapshotId()))) {
       throw failure(line + "; there is no other copy within reach", problem);
@@ -175,12 +187,15 @@ public final class DownloadOffers implements TransferOffer.Source {
     return askOffice();
   }
 
-  private static WrongDataException failure(String line, Exception cause) {
+  private static CorruptDataException failure(String line, Exception cause) {
     Remedy remedy = Remedy.of("to see what to do, the image's owner can run", "status");
-    return new WrongDataException(remedy.after(line), cause);
+    return new CorruptDataException(remedy.after(line), cause);
   }
 
-  /** Reports a digest mismatch to the coordinator. Synchronized, so that other threads fetch their next offer only after the report. */
+  /**
+   * Reports a digest mismatch to the coordinator. Synchronized, so that other threads fetch their
+   * next offer only after the report.
+   */
   private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
     Long last = reportedAtNanos.get(snapshot);
     if (last != null && System.nanoTime() - last < REPORT_PAUSE_NANOS) {

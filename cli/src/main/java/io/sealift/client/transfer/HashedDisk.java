@@ -3,13 +3,13 @@ package io.sealift.client.transfer;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.Sketcher;
-import io.sealift.blocks.patch.Survey;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.DiskSketchBuilder;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.blocks.transfer.SegmentSender;
-import io.sealift.blocks.transfer.UploadPatch;
+import io.sealift.blocks.transfer.UploadPatchSender;
 import io.sealift.client.disk.LocalDisk;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
@@ -60,11 +60,11 @@ public final class HashedDisk {
   }
 
   /**
-   * Reads the disks with all processors. 
+   * Reads the disks with all processors.
    *
-   * @param geometry returns the blocks and segments for a disk's size 
- * @throws LocalFileException if a disk cannot be read, or changes meanwhile
- */
+   * @param geometry returns the blocks and segments for a disk's size
+   * @throws LocalFileException if a disk cannot be read, or changes meanwhile
+   */
   public static List<HashedDisk> of(
       List<LocalDisk> files, LongFunction<SnapshotGeometry> geometry, TransferProgress progress)
       throws IOException, InterruptedException {
@@ -89,7 +89,7 @@ public final class HashedDisk {
       for (LocalDisk file : files) {
         FileDisk disk = raw.get(disks.size());
         Map<Integer, BlockHashes> kept = new ConcurrentHashMap<>();
-        Sketcher sketcher = new Sketcher();
+        DiskSketchBuilder sketcher = new DiskSketchBuilder();
         List<Future<DiskHashes.Segment>> running =
             IntStream.range(0, disk.geometry().segmentCount())
                 .mapToObj(
@@ -116,7 +116,7 @@ public final class HashedDisk {
   private static DiskHashes.Segment hash(
       FileDisk disk,
       int segment,
-      Sketcher sketcher,
+      DiskSketchBuilder sketcher,
       Map<Integer, BlockHashes> kept,
       AtomicLong room,
       AtomicLong done)
@@ -170,16 +170,21 @@ public final class HashedDisk {
   }
 
   /** Returns the sender of a segment that holds data. */
-  SegmentSender sender(int segment, UploadPatch patch) throws FailureException {
+  SegmentSender sender(int segment, UploadPatchSender patch) throws FailureException {
     return new SegmentSender(raw(), hashes(segment), Optional.of(patch));
   }
 
   /** Returns the generator of this disk's upload patch, which the caller must close. */
-  UploadPatch patch(SnapshotId snapshot, UnitPool pool, long indexBytes) {
+  UploadPatchSender patch(SnapshotId snapshot, PatchBufferPool pool, long indexBytes) {
     Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-    Survey survey =
-        new Survey(hashes, Pages.of(snapshot), Reuse.ANY_BYTES, temporary, Survey.MAX_ANSWER_BYTES);
-    return new UploadPatch(survey, this::hashes, pool, indexBytes);
+    FingerprintExchange survey =
+        new FingerprintExchange(
+            hashes,
+            PageHasher.of(snapshot),
+            ReuseGranularity.ANY_BYTES,
+            temporary,
+            FingerprintExchange.MAX_ANSWER_BYTES);
+    return new UploadPatchSender(survey, this::hashes, pool, indexBytes);
   }
 
   private BlockHashes hashes(int segment) throws FailureException {
@@ -197,7 +202,7 @@ public final class HashedDisk {
   BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
     BlockHashes now = raw().hashes(segment);
     if (!hashes.contains(now)) {
-      throw new LocalFileException("%s changed during the import".formatted(file.shown()));
+      throw new LocalFileException("%s changed during the import".formatted(file.displayName()));
     }
     return now;
   }

@@ -1,14 +1,15 @@
 package io.sealift.client.transfer;
 
-import io.sealift.blocks.disk.Blocks;
-import io.sealift.blocks.patch.UnitPool;
-import io.sealift.blocks.transfer.UploadPatch;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.transfer.UploadPatchSender;
+import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.api.TransferApi.UploadComplete;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class ImageUpload {
   private final List<HashedDisk> disks;
   private final int connections;
   private final Duration timeout;
-  private final Transfer transfer;
+  private final TransferMode transfer;
   private final AtomicLong sent = new AtomicLong();
 
   /** The bytes of the segments that the agent has stored. */
@@ -39,38 +40,41 @@ public final class ImageUpload {
    * For each unfinished segment, the bytes that the agent has written. They outlast a broken
    * connection.
    */
-  private final Map<SegmentTransfers.Piece, AtomicLong> moving = new ConcurrentHashMap<>();
+  private final Map<SegmentTransfers.SegmentRef, AtomicLong> moving = new ConcurrentHashMap<>();
 
   /** The segments that this upload has sent. The coordinator learns of them a little later. */
-  private final Set<SegmentTransfers.Piece> stored = ConcurrentHashMap.newKeySet();
+  private final Set<SegmentTransfers.SegmentRef> stored = ConcurrentHashMap.newKeySet();
 
   /**
    * Creates an upload of these disks, in the order of the import request.
    *
    * @param transfer how blocks are sent
    */
-  public ImageUpload(List<HashedDisk> disks, int connections, Duration timeout, Transfer transfer) {
+  public ImageUpload(
+      List<HashedDisk> disks, int connections, Duration timeout, TransferMode transfer) {
     this.disks = List.copyOf(disks);
     this.connections = connections;
     this.timeout = timeout;
     this.transfer = transfer;
   }
 
-  /** Uploads the disks. Returns when the coordinator knows every segment that holds data. 
- * @throws LocalFileException if a disk cannot be read, or has changed
- * @throws RegionFullException if the region's store is full
- * @throws TransferRefusedException if the agent refuses a segment permanently
- */
+  /**
+   * Uploads the disks. Returns when the coordinator knows every segment that holds data.
+   *
+   * @throws LocalFileException if a disk cannot be read, or has changed
+   * @throws RegionFullException if the region's store is full
+   * @throws TransferRefusedException if the agent refuses a segment permanently
+   */
   public UploadComplete run(TransferOffer.Source offers, TransferProgress progress)
       throws IOException, InterruptedException {
     TransferOffer offer = offers.fetch();
-    List<SegmentTransfers.Piece> open =
+    List<SegmentTransfers.SegmentRef> open =
         missing(offer).stream().filter(piece -> !stored.contains(piece)).toList();
     long total = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
     moving.keySet().retainAll(open);
     done.set(total - open.stream().mapToLong(this::bytes).sum());
-    UnitPool pool = new UnitPool(PATCH_BYTES);
-    List<UploadPatch> patches = new ArrayList<>();
+    PatchBufferPool pool = new PatchBufferPool(PATCH_BYTES);
+    List<UploadPatchSender> patches = new ArrayList<>();
     for (HashedDisk disk : disks) {
       patches.add(
           disk.patch(
@@ -84,7 +88,7 @@ public final class ImageUpload {
               () -> report(progress, total),
               progress::retrying);
     } finally {
-      patches.forEach(UploadPatch::close);
+      patches.forEach(UploadPatchSender::close);
     }
     awaitConfirmation(offers);
     List<UploadedDisk> uploaded = new ArrayList<>();
@@ -93,7 +97,7 @@ public final class ImageUpload {
       uploaded.add(
           new UploadedDisk(
               offer.disks().get(uploaded.size()).snapshotId(),
-              disk.hashes().dataBlocks().stream().map(Blocks::segment).toList()));
+              disk.hashes().dataBlocks().stream().map(BlockSet::segment).toList()));
     }
     return new UploadComplete(uploaded);
   }
@@ -101,7 +105,7 @@ public final class ImageUpload {
   private void awaitConfirmation(TransferOffer.Source offers)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
-    Retries retries = new Retries(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(Backoff.POLL);
     while (!missing(offers.fetch()).isEmpty()) {
       if (System.nanoTime() > deadline) {
         throw new IOException("the agent has not confirmed the last segments to the coordinator");
@@ -111,25 +115,25 @@ public final class ImageUpload {
   }
 
   /** Returns the segments with data that the coordinator does not know yet. */
-  private List<SegmentTransfers.Piece> missing(TransferOffer offer) throws IOException {
+  private List<SegmentTransfers.SegmentRef> missing(TransferOffer offer) throws IOException {
     if (!offer.disks().stream()
         .map(TransferOffer.OfferedDisk::geometry)
         .toList()
         .equals(disks.stream().map(disk -> disk.hashes().geometry()).toList())) {
       throw new IOException("the coordinator expects other disks");
     }
-    List<SegmentTransfers.Piece> open = new ArrayList<>();
+    List<SegmentTransfers.SegmentRef> open = new ArrayList<>();
     for (int disk = 0; disk < disks.size(); disk++) {
-      for (Blocks blocks : disks.get(disk).hashes().dataBlocks()) {
+      for (BlockSet blocks : disks.get(disk).hashes().dataBlocks()) {
         if (!offer.disks().get(disk).uploaded().contains(blocks.segment())) {
-          open.add(new SegmentTransfers.Piece(disk, blocks.segment()));
+          open.add(new SegmentTransfers.SegmentRef(disk, blocks.segment()));
         }
       }
     }
     return open;
   }
 
-  private long bytes(SegmentTransfers.Piece piece) {
+  private long bytes(SegmentTransfers.SegmentRef piece) {
     return disks.get(piece.disk()).hashes().dataBlocks(piece.segment()).bytes();
   }
 
@@ -150,8 +154,8 @@ public final class ImageUpload {
   private void send(
       AgentClient agent,
       TransferOffer.OfferedDisk offered,
-      SegmentTransfers.Piece piece,
-      UploadPatch patch)
+      SegmentTransfers.SegmentRef piece,
+      UploadPatchSender patch)
       throws IOException, InterruptedException, FailureException {
     HashedDisk disk = disks.get(piece.disk());
     disk.file().requireIntact();
@@ -166,7 +170,7 @@ public final class ImageUpload {
     } catch (IOException | FailureException e) {
       // If the local file has changed, report that instead, because it is the likely cause.
       disk.file().requireIntact();
-      if (e instanceof WrongDataException) {
+      if (e instanceof CorruptDataException) {
         var unused = disk.readAgain(piece.segment());
       }
       throw e;

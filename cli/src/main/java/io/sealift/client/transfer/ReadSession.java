@@ -1,6 +1,6 @@
 package io.sealift.client.transfer;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.transfer.ReadRequest;
@@ -22,32 +22,35 @@ import java.util.concurrent.atomic.AtomicLong;
  * trip. Safe for use by many threads.
  */
 public final class ReadSession implements AutoCloseable {
-  /** How long an idle connection is reused. Agents close one after a minute, and firewalls may drop it. */
+  /**
+   * How long an idle connection is reused. Agents close one after a minute, and firewalls may drop
+   * it.
+   */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
-  private record Idle(BlockConnection connection, long sinceNanos) {}
+  private record IdleConnection(BlockConnection connection, long sinceNanos) {}
 
-  private final AgentClient.Announced ready;
+  private final AgentClient.AnnouncedTransfer ready;
   private final byte[] key;
   private final AtomicLong requests = new AtomicLong();
 
   // The newest connection is reused first, because its TCP window is the widest.
-  private final Deque<Idle> idle = new ArrayDeque<>();
+  private final Deque<IdleConnection> idle = new ArrayDeque<>();
   private boolean closed;
 
-  ReadSession(AgentClient.Announced ready, byte[] key) {
+  ReadSession(AgentClient.AnnouncedTransfer ready, byte[] key) {
     this.ready = ready;
     this.key = key;
   }
 
   /**
-   * Gets up to {@link ReadRequest.MAX_BYTES} of blocks, in ascending order.
+   * Gets up to {@link ReadRequest#MAX_BYTES} of blocks, in ascending order.
    *
    * @throws TransferRefusedException if the agent cannot open the next block, or sends a wrong one
    * @throws AgentBusyException if this session may succeed later. Any other failure needs a new
    *     session
    */
-  public void read(DiskHashes disk, Blocks blocks, SegmentWriter writer) throws IOException {
+  public void read(DiskHashes disk, BlockSet blocks, SegmentWriter writer) throws IOException {
     ReadRequest request =
         new ReadRequest(
             ready.transferId(), requests.incrementAndGet(), blocks.segment(), blocks.bitmap());
@@ -56,7 +59,7 @@ public final class ReadSession implements AutoCloseable {
       boolean isReusable = false;
       try (SealedChannel channel =
           new SealedChannel(
-              new AgentWire(connection),
+              new BlockPortStream(connection),
               TransferCipher.ofClient(request.answerKey(key)),
               AgentClient::requireNoInterrupt)) {
         connection.send(
@@ -96,7 +99,7 @@ public final class ReadSession implements AutoCloseable {
 
   private synchronized void release(BlockConnection connection, boolean isReusable) {
     if (isReusable && !closed) {
-      idle.addFirst(new Idle(connection, System.nanoTime()));
+      idle.addFirst(new IdleConnection(connection, System.nanoTime()));
     } else {
       connection.close();
     }

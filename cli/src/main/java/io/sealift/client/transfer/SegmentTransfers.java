@@ -5,7 +5,7 @@ import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureException;
 import io.sealift.net.dial.ProxyException;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,10 @@ final class SegmentTransfers {
   /** A restart of an agent fails one or two attempts, which users need not see. */
   private static final int SILENT_ATTEMPTS = 2;
 
-  /** How long failures cause no warning. It is below the connect timeout, so that a firewalled port is reported after the first attempt. */
+  /**
+   * How long failures cause no warning. It is below the connect timeout, so that a firewalled port
+   * is reported after the first attempt.
+   */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
   /** On a slow link, another transfer may occupy the agent's slot for this long. */
@@ -61,8 +64,8 @@ final class SegmentTransfers {
 
   /**
    * Creates the transfers with a custom retry limit.
- *
- * @param maxAttempts the most failures of one segment in a row, without progress between them
+   *
+   * @param maxAttempts the most failures of one segment in a row, without progress between them
    */
   SegmentTransfers(
       TransferOffer first,
@@ -77,11 +80,11 @@ final class SegmentTransfers {
     this.session = new Session(first);
   }
 
-  record Piece(int disk, int segment) {}
+  record SegmentRef(int disk, int segment) {}
 
   @FunctionalInterface
-  interface Mover {
-    void move(AgentClient agent, TransferOffer.OfferedDisk disk, Piece piece)
+  interface TransferAction {
+    void move(AgentClient agent, TransferOffer.OfferedDisk disk, SegmentRef piece)
         throws IOException, InterruptedException, FailureException;
   }
 
@@ -91,13 +94,14 @@ final class SegmentTransfers {
    *
    * @param show returns the bytes that are done, also those of unfinished segments
    */
-  void run(List<Piece> pieces, Mover mover, LongSupplier show, Consumer<String> retrying)
+  void run(
+      List<SegmentRef> pieces, TransferAction mover, LongSupplier show, Consumer<String> retrying)
       throws IOException, InterruptedException {
     lastSuccess.set(System.nanoTime());
     ExecutorService workers = Executors.newFixedThreadPool(connections);
     CompletionService<Boolean> moved = new ExecutorCompletionService<>(workers);
     try {
-      for (Piece piece : pieces) {
+      for (SegmentRef piece : pieces) {
         moved.submit(() -> moveUnlessFailed(piece, mover));
       }
       int left = pieces.size();
@@ -140,7 +144,7 @@ final class SegmentTransfers {
   /**
    * Starts no new segment after a failure, because the calling thread may notice the failure late.
    */
-  private boolean moveUnlessFailed(Piece piece, Mover mover)
+  private boolean moveUnlessFailed(SegmentRef piece, TransferAction mover)
       throws IOException, InterruptedException {
     boolean done = false;
     try {
@@ -153,9 +157,9 @@ final class SegmentTransfers {
     }
   }
 
-  private boolean moveWithRetries(Piece piece, Mover mover)
+  private boolean moveWithRetries(SegmentRef piece, TransferAction mover)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.CONNECTION);
+    RetryLoop retries = new RetryLoop(Backoff.CONNECTION);
     int attempt = 0;
     int hopeless = 0;
     long successBefore = lastSuccess.get();
@@ -167,7 +171,7 @@ final class SegmentTransfers {
         lastSuccess.set(System.nanoTime());
         retryReason = "";
         return true;
-      } catch (WrongDataException e) {
+      } catch (CorruptDataException e) {
         offers.reject(current.offer.disks().get(piece.disk()).snapshotId(), e);
       } catch (LocalFileException | TransferRefusedException e) {
         throw e;
@@ -178,12 +182,14 @@ final class SegmentTransfers {
         // Says nothing at first, because the agent may be busy with this command's own transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        // Progress resets the attempt count, so a link may drop any number of times. The calling thread may record that progress only during the backoff.
+        // Progress resets the attempt count, so a link may drop any number of times. The calling
+        // thread may record that progress only during the backoff.
         long success = lastSuccess.get();
         attempt = success == successBefore ? attempt + 1 : 1;
         successBefore = success;
         attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
-        // Give up early on TLS errors, which one new offer should fix, and on a full store, which needs an operator.
+        // Give up early on TLS errors, which one new offer should fix, and on a full store, which
+        // needs an operator.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS
             || (e instanceof ProxyException proxy && proxy.isRefusal())
@@ -232,7 +238,7 @@ final class SegmentTransfers {
       this.agent = new AgentClient(offer);
     }
 
-    void move(Piece piece, Mover mover) throws IOException, InterruptedException {
+    void move(SegmentRef piece, TransferAction mover) throws IOException, InterruptedException {
       try {
         mover.move(agent, offer.disks().get(piece.disk()), piece);
       } catch (FailureException e) {

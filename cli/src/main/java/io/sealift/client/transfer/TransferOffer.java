@@ -10,7 +10,7 @@ import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.TransferApi.UploadJson;
 import io.sealift.protocol.message.SegmentFileName;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +43,16 @@ public record TransferOffer(
     TransferOffer fetch() throws IOException, InterruptedException;
 
     /** Returns a stricter mode if the settings for the region of this offered snapshot need one. */
-    default Transfer limit(SnapshotId snapshot, Transfer wanted) {
+    default TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
       return wanted;
     }
 
-    /** Reports an offered snapshot as wrong. 
- * @throws WrongDataException if no other copy is available for the next offer
- */
-    default void reject(SnapshotId snapshot, WrongDataException problem)
+    /**
+     * Reports an offered snapshot as wrong.
+     *
+     * @throws CorruptDataException if no other copy is available for the next offer
+     */
+    default void reject(SnapshotId snapshot, CorruptDataException problem)
         throws IOException, InterruptedException {
       throw problem;
     }
@@ -118,11 +120,14 @@ public record TransferOffer(
     }
   }
 
-  /** Parses a transfer mode from the API. An unknown one becomes {@code FULL}, which every setting allows. */
-  public static Transfer transferOf(String word) {
-    return Stream.of(Transfer.values())
+  /**
+   * Parses a transfer mode from the API. An unknown one becomes {@code FULL}, which every setting
+   * allows.
+   */
+  public static TransferMode transferOf(String word) {
+    return Stream.of(TransferMode.values())
         .filter(mode -> mode.word().equals(word))
         .findAny()
-        .orElse(Transfer.FULL);
+        .orElse(TransferMode.FULL);
   }
 }

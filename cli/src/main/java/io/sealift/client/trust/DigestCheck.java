@@ -3,7 +3,7 @@ package io.sealift.client.trust;
 import io.sealift.client.ImageNames;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
-import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerFormatPrefix;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import java.util.List;
@@ -16,26 +16,32 @@ import java.util.Optional;
 public final class DigestCheck {
   private DigestCheck() {}
 
-  /** Verifies an image's digest.
- *
- * @throws UntrustedImageException if it does not match the disks, or a digest that the user has typed */
+  /**
+   * Verifies an image's digest.
+   *
+   * @throws UntrustedImageException if it does not match the disks, or a digest that the user has
+   *     typed
+   */
   public static void require(String typed, ImageJson image) throws UntrustedImageException {
     Optional<String> pinned = ImageName.parse(typed).flatMap(ImageName::digest);
     if (pinned.isPresent() && !pinned.equals(image.digest().map(ImageDigest::value))) {
       throw new UntrustedImageException(
-          LaterPrefix.of(pinned.get(), ImageDigest.PREFIX)
+          NewerFormatPrefix.of(pinned.get(), ImageDigest.PREFIX)
               .map(newer -> "this digest " + newer.getMessage())
               .orElse(forged(image, pinned.get())));
     }
     Optional<String> flaw =
-        flaw(image, image.disks().stream().map(ImageJson.ImageDisk::digest).toList());
+        findMismatch(image, image.disks().stream().map(ImageJson.ImageDisk::digest).toList());
     if (flaw.isPresent()) {
       throw new UntrustedImageException(flaw.get());
     }
   }
 
-  /** Returns an error message if the disks' digests do not add up to the image's. Empty for an image without a digest, such as a failed copy. */
-  public static Optional<String> flaw(ImageJson image, List<DiskDigest> disks) {
+  /**
+   * Returns an error message if the disks' digests do not add up to the image's. Empty for an image
+   * without a digest, such as a failed copy.
+   */
+  public static Optional<String> findMismatch(ImageJson image, List<DiskDigest> disks) {
     return image
         .digest()
         .filter(digest -> !digest.equals(ImageDigest.of(disks)))

@@ -1,11 +1,11 @@
 package io.sealift.client.trust;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.ShellWord;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
 import io.sealift.runtime.privilege.Subprocesses;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
 import java.io.IOException;
@@ -39,9 +39,10 @@ public final class SigningKey {
   /**
    * Refuses a file that is no usable key, before any long work. Asks for no passphrase.
    *
-   * @param file the private key, or the public one if {@code ssh-agent} has the other 
- * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code REFUSED} if {@code ssh-keygen} is missing or fails
- */
+   * @param file the private key, or the public one if {@code ssh-agent} has the other
+   * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code
+   *     REFUSED} if {@code ssh-keygen} is missing or fails
+   */
   public static SigningKey open(Path file, Map<String, String> environment)
       throws IOException, InterruptedException, CommandFailure {
     if (!Files.isRegularFile(file)) {
@@ -72,9 +73,12 @@ public final class SigningKey {
     return fingerprint;
   }
 
-  /** Signs a statement. The caller must have computed its digest from the publisher's own disks. 
- * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if its signature does not verify
- */
+  /**
+   * Signs a statement. The caller must have computed its digest from the publisher's own disks.
+   *
+   * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if
+   *     its signature does not verify
+   */
   public PublisherSignature sign(ImageStatement statement)
       throws IOException, InterruptedException, CommandFailure {
     String armored =
@@ -92,10 +96,13 @@ public final class SigningKey {
                     "--sign: ssh-keygen has made no signature that Sealift can check"));
   }
 
-  /** Runs {@code ssh-keygen} on the key, and returns its output. All data fits into the pipe buffers, so it cannot deadlock. */
+  /**
+   * Runs {@code ssh-keygen} on the key, and returns its output. All data fits into the pipe
+   * buffers, so it cannot deadlock.
+   */
   private String keygen(byte[] input, String... options)
       throws IOException, InterruptedException, CommandFailure {
-    try (OpenedFile key = OpenedFile.of(file)) {
+    try (SymlinkSafeFile key = SymlinkSafeFile.of(file)) {
       List<String> command =
           new ArrayList<>(List.of("ssh-keygen", "-f", key.path().toAbsolutePath().toString()));
       command.addAll(List.of(options));
@@ -154,12 +161,12 @@ public final class SigningKey {
           "the passphrase is wrong, or there is no terminal to ask for it; without one, add the key"
               + " to ssh-agent";
     } else if (errors.contains("bad permissions")) {
-      reason = "other users can read it; run: chmod 600 " + ShellWord.quoted(file.toString());
+      reason = "other users can read it; run: chmod 600 " + ShellQuoting.quoted(file.toString());
     } else if (file.toString().endsWith(".pub") && !fingerprint.isEmpty()) {
       reason =
           "ssh-agent does not have its private key; add it with ssh-add, or name the private key";
     } else {
-      reason = ForeignText.of(last);
+      reason = TextSanitizer.of(last);
     }
     return CommandFailure.refused("--sign: cannot sign with %s: %s".formatted(file, reason));
   }

@@ -2,13 +2,13 @@ package io.sealift.client.trust;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerFormatPrefix;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
@@ -32,15 +32,16 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
 
   /**
    * Reads {@code .pub} lines, or those of a file of allowed signers. Refuses the whole file if one
-   * line is neither, because a user would not notice a key that is left out. 
- * @throws CommandFailure with {@code USAGE} if the file is missing, or is no list of public keys
- */
+   * line is neither, because a user would not notice a key that is left out.
+   *
+   * @throws CommandFailure with {@code USAGE} if the file is missing, or is no list of public keys
+   */
   public static TrustFile read(Path path) throws IOException, CommandFailure {
     if (Files.notExists(path) || Files.isDirectory(path)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(path, Directories.whyNoFile(path)));
     }
     byte[] bytes;
-    try (InputStream in = OpenedFile.newInputStream(path)) {
+    try (InputStream in = SymlinkSafeFile.newInputStream(path)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     }
     String text = new String(bytes, StandardCharsets.UTF_8);
@@ -73,9 +74,10 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
    * Readers then check the bytes against that digest.
    *
    * @param typed the user's name for the image. The cluster could answer with another signed one
-   * @return the signer, in words 
- * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed it
- */
+   * @return the signer, in words
+   * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed
+   *     it
+   */
   public String require(String typed, ImageJson image) throws UntrustedImageException {
     String version = ImageNames.version(image);
     if (ImageName.parse(typed).filter(name -> names(name, image)).isEmpty()) {
@@ -100,7 +102,9 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
       return trusted.get().name().orElse(trusted.get().fingerprint());
     }
     List<NewerReleaseException> later =
-        given.stream().flatMap(each -> LaterPrefix.of(each.text(), "sealift/1/").stream()).toList();
+        given.stream()
+            .flatMap(each -> NewerFormatPrefix.of(each.text(), "sealift/1/").stream())
+            .toList();
     if (!later.isEmpty() && signers.size() + later.size() == given.size()) {
       throw new UntrustedImageException(
           "--trust: cannot check %s, because its signature %s"

@@ -2,7 +2,7 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.client.report.Amounts;
+import io.sealift.client.report.QuantityFormat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
@@ -32,7 +32,7 @@ class ProgressLinesTest {
     assertThat(out.toString().lines())
         .containsExactly(
             "export: receiving  10%  100.0 MiB of 1000.0 MiB  10.0 MiB/s  "
-                + Amounts.duration(90)
+                + QuantityFormat.duration(90)
                 + " left",
             "export: receiving  30%  300.0 MiB of 1000.0 MiB  20.0 MiB/s  35 s left",
             "export: receiving  100%  1000.0 MiB of 1000.0 MiB");

@@ -2,7 +2,7 @@ package io.sealift.client.disk;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.model.SnapshotGeometry;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class Qcow2ClustersTest {
   private static final int CLUSTER = Qcow2Layout.CLUSTER_BYTES;
 
-  private record Memory(ByteBuffer bytes) implements FileDisk.Bytes {
+  private record Memory(ByteBuffer bytes) implements FileDisk.SparseFile {
     @Override
     public long sizeBytes() {
       return bytes.limit();
@@ -33,7 +33,7 @@ class Qcow2ClustersTest {
     Qcow2Layout layout =
         new Qcow2Layout(
             geometry.sizeBytes(),
-            List.of(new Blocks(geometry, 0, BitSet.valueOf(new byte[] {0b1101}))));
+            List.of(new BlockSet(geometry, 0, BitSet.valueOf(new byte[] {0b1101}))));
     ByteBuffer file = ByteBuffer.allocate((int) layout.sizeBytes());
     byte[] disk = new byte[4 * CLUSTER];
     for (int seed = 0; seed < 2000; seed++) {

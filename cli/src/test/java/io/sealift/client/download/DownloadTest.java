@@ -285,7 +285,7 @@ class DownloadTest {
 
   private Download download() throws CommandFailure {
     return new Download(
-        Address.parse(url),
+        DownloadUrl.parse(url),
         checksum,
         DownloadDirectory.in(directory),
         new WebClient(Map.of(), notes::add, stall, timeout),

@@ -4,9 +4,9 @@ import static io.sealift.client.follow.TestSite.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.client.follow.Platform.Template;
+import io.sealift.client.follow.TemplatePlatform.Template;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -44,7 +44,7 @@ final class FollowPassTest {
   }
 
   /** Each change takes one step, and the process dies before the step with a chosen number. */
-  static final class MemoryPlatform implements Platform {
+  static final class MemoryPlatform implements TemplatePlatform {
     final Map<String, Template> templates = new TreeMap<>();
     int stepsLeft = Integer.MAX_VALUE;
     boolean refusesRemovals;
@@ -63,7 +63,7 @@ final class FollowPassTest {
       templates.compute(id, (key, old) -> next.orElse(null));
     }
 
-    private void set(String id, Mark mark, boolean isComplete, boolean isCurrent) {
+    private void set(String id, OwnershipTag mark, boolean isComplete, boolean isCurrent) {
       step(id, Optional.of(new Template(id, mark, isComplete, isCurrent)));
     }
 
@@ -73,9 +73,9 @@ final class FollowPassTest {
     }
 
     @Override
-    public Optional<Room> room(NewTemplate template) {
+    public Optional<SpaceCheck> spaceCheck(NewTemplate template) {
       long complete = templates.values().stream().filter(Template::isComplete).count();
-      return places.map(all -> new Room("the pool", GIB, (all - complete) * GIB, all * GIB));
+      return places.map(all -> new SpaceCheck("the pool", GIB, (all - complete) * GIB, all * GIB));
     }
 
     @Override
@@ -86,7 +86,7 @@ final class FollowPassTest {
     @Override
     public void add(NewTemplate template, DiskFiles disks)
         throws IOException, InterruptedException, CommandFailure {
-      Mark mark = template.mark();
+      OwnershipTag mark = template.mark();
       String id = "t" + ++ids;
       set(id, mark, false, false);
       assertThat(disks.write()).isNotEmpty();
@@ -97,7 +97,7 @@ final class FollowPassTest {
     }
 
     @Override
-    public void point(Template wanted, List<Template> others) {
+    public void makeCurrent(Template wanted, List<Template> others) {
       others.forEach(other -> set(other.id(), other.mark(), true, false));
       set(wanted.id(), wanted.mark(), wanted.isComplete(), true);
     }
@@ -136,8 +136,8 @@ final class FollowPassTest {
             Optional.empty());
     FollowPass pass =
         new FollowPass(
-            new FollowCache(cache, entry), platform, Optional.empty(), Notes.to(notes::add));
-    pass.run(site, site.seen(entry, false, Notes.to(notes::add)));
+            new FollowCache(cache, entry), platform, Optional.empty(), UserMessages.to(notes::add));
+    pass.run(site, site.seen(entry, false, UserMessages.to(notes::add)));
     wasRefused = pass.wasRefused();
     return pass.version();
   }
@@ -258,7 +258,7 @@ final class FollowPassTest {
     reserve = Optional.of(GIB / 2);
 
     assertThatThrownBy(() -> release(2))
-        .isInstanceOf(NoRoomException.class)
+        .isInstanceOf(InsufficientSpaceException.class)
         .hasMessageStartingWith(
             "web:2 needs 1.0 GiB in the pool, and 512.0 MiB must stay free, but only 1.0 GiB are"
                 + " free");
@@ -271,8 +271,9 @@ final class FollowPassTest {
   void theUsualReserveIsATenthAndAtMostTenGib(long total, long kept) {
     FollowEntry entry = TestSite.entry("incus", "", Map.of());
 
-    assertThat(new Room("", GIB, (kept + 1) * GIB, total * GIB).suffices(entry)).isTrue();
-    assertThat(new Room("", GIB + 1, (kept + 1) * GIB, total * GIB).suffices(entry)).isFalse();
+    assertThat(new SpaceCheck("", GIB, (kept + 1) * GIB, total * GIB).suffices(entry)).isTrue();
+    assertThat(new SpaceCheck("", GIB + 1, (kept + 1) * GIB, total * GIB).suffices(entry))
+        .isFalse();
   }
 
   @Test
@@ -281,7 +282,7 @@ final class FollowPassTest {
     leaveInCache(-100);
 
     assertThatThrownBy(() -> release(2))
-        .isInstanceOf(NoRoomException.class)
+        .isInstanceOf(InsufficientSpaceException.class)
         .hasMessageContaining("in the cache " + cache);
 
     assertThat(site.exports).isEqualTo(1);
@@ -303,7 +304,7 @@ final class FollowPassTest {
     leaveInCache(-100);
 
     // The sparse file frees nothing, so the check after its removal still refuses.
-    assertThatThrownBy(() -> release(2)).isInstanceOf(NoRoomException.class);
+    assertThatThrownBy(() -> release(2)).isInstanceOf(InsufficientSpaceException.class);
 
     assertThat(cached()).isEmpty();
   }
@@ -351,7 +352,7 @@ final class FollowPassTest {
   void aLowerKeepMakesRoomForTheNextVersion() throws Exception {
     platform.places = Optional.of(2);
     release(1, 2);
-    assertThatThrownBy(() -> release(3)).isInstanceOf(NoRoomException.class);
+    assertThatThrownBy(() -> release(3)).isInstanceOf(InsufficientSpaceException.class);
     assertThat(platform.names()).containsExactly("1", "2*");
 
     keep = 1;

@@ -4,7 +4,7 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -34,7 +34,7 @@ final class ImitatedNode {
 
   private final Path root;
   private final String name;
-  private final HostPrograms programs;
+  private final HostCommandRunner programs;
 
   private ImitatedNode(Path root, String name) throws IOException {
     this.root = root;
@@ -43,7 +43,7 @@ final class ImitatedNode {
     this.site = new TestSite(cache);
     // The system's Python comes first, because a version manager's wrapper makes each call slow.
     this.programs =
-        new HostPrograms(
+        new HostCommandRunner(
             cache,
             Map.of(
                 "PATH",
@@ -85,7 +85,7 @@ final class ImitatedNode {
     return run(List.of(line.strip().split(" ", -1))).out();
   }
 
-  HostPrograms.Output run(List<String> words) throws IOException, InterruptedException {
+  HostCommandRunner.Output run(List<String> words) throws IOException, InterruptedException {
     return programs.run(words);
   }
 
@@ -107,12 +107,12 @@ final class ImitatedNode {
         Optional.empty());
   }
 
-  Proxmox platform() {
-    return new Proxmox(
+  ProxmoxPlatform platform() {
+    return new ProxmoxPlatform(
         entry(),
         programs,
         new ProxmoxFiles(file(name.equals("pve1") ? "etc/pve" : "etc/pve-" + name)),
-        Notes.to(notes::add));
+        UserMessages.to(notes::add));
   }
 
   FollowPass pass(SiteImage latest) throws IOException, InterruptedException, CommandFailure {
@@ -122,8 +122,8 @@ final class ImitatedNode {
             new FollowCache(programs.directory(), entry()),
             platform(),
             Optional.empty(),
-            Notes.to(notes::add));
-    pass.run(site, site.seen(entry(), false, Notes.to(notes::add)));
+            UserMessages.to(notes::add));
+    pass.run(site, site.seen(entry(), false, UserMessages.to(notes::add)));
     return pass;
   }
 

@@ -22,14 +22,14 @@ final class ProxmoxClone {
   private static final Path VARIABLES = FIRMWARE.resolveSibling("OVMF_VARS_4M.fd");
   private static final String MAC = "bc:24:11:00:00:01";
 
-  private final HostPrograms programs;
+  private final HostCommandRunner programs;
 
   /** The options that are not translated yet. */
   private final Map<String, String> options;
 
   private final List<String> qemu = new ArrayList<>();
 
-  ProxmoxClone(HostPrograms programs, Map<String, String> options) {
+  ProxmoxClone(HostCommandRunner programs, Map<String, String> options) {
     this.programs = programs;
     this.options = new TreeMap<>(options);
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.cli.argument.PathConverter;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,13 +32,13 @@ final class RootPathsTest {
 
   @Test
   void rootsOwnPathIsTrustedAlsoBeforeItExists() throws IOException {
-    assertThat(RootPaths.flaw(own.resolve("new/cache"))).isEmpty();
+    assertThat(RootPathChecks.whyUntrusted(own.resolve("new/cache"))).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"HOME", "XDG_CACHE_HOME", "XDG_CONFIG_HOME"})
   void theHomeOfAnotherUserIsRefused(String variable) {
-    assertThatThrownBy(() -> RootPaths.requireHomes(Map.of(variable, foreign.toString())))
+    assertThatThrownBy(() -> RootPathChecks.requireHomes(Map.of(variable, foreign.toString())))
         .hasMessageContainingAll(
             variable + ": root does not trust", foreign + " belongs to", "sudo -i");
   }
@@ -51,7 +51,8 @@ final class RootPathsTest {
 
   @Test
   void rootsDirectoryInsideAForeignOneIsNotTrusted() throws IOException {
-    assertThat(RootPaths.flaw(Files.createDirectory(foreign.resolve("roots")))).isPresent();
+    assertThat(RootPathChecks.whyUntrusted(Files.createDirectory(foreign.resolve("roots"))))
+        .isPresent();
   }
 
   @Test
@@ -59,15 +60,15 @@ final class RootPathsTest {
     Path good = Files.createSymbolicLink(own.resolve("good"), Path.of("."));
     Path bad = Files.createSymbolicLink(own.resolve("bad"), Path.of("good/foreign"));
 
-    assertThat(RootPaths.flaw(good.resolve("cache"))).isEmpty();
-    assertThat(RootPaths.flaw(bad.resolve("cache"))).isPresent();
+    assertThat(RootPathChecks.whyUntrusted(good.resolve("cache"))).isEmpty();
+    assertThat(RootPathChecks.whyUntrusted(bad.resolve("cache"))).isPresent();
   }
 
   @Test
   void aLoopOfLinksEnds() throws IOException {
     Path loop = Files.createSymbolicLink(own.resolve("loop"), Path.of("loop"));
 
-    assertThat(RootPaths.flaw(loop)).contains("its links form a loop");
+    assertThat(RootPathChecks.whyUntrusted(loop)).contains("its links form a loop");
   }
 
   @Test
@@ -76,10 +77,10 @@ final class RootPathsTest {
     Path inside = Files.createDirectory(open.resolve("roots"));
 
     Files.setAttribute(open, "unix:mode", 01777);
-    assertThat(RootPaths.flaw(inside)).isEmpty();
-    assertThat(RootPaths.flaw(open)).isPresent();
+    assertThat(RootPathChecks.whyUntrusted(inside)).isEmpty();
+    assertThat(RootPathChecks.whyUntrusted(open)).isPresent();
     Files.setAttribute(open, "unix:mode", 0777);
-    assertThat(RootPaths.flaw(inside)).isPresent();
+    assertThat(RootPathChecks.whyUntrusted(inside)).isPresent();
   }
 
   @Test
@@ -87,7 +88,7 @@ final class RootPathsTest {
     for (String name : List.of("sh", "only-here")) {
       Files.setAttribute(Files.createFile(foreign.resolve(name)), "unix:mode", 0755);
     }
-    HostPrograms programs = new HostPrograms(own, Map.of("PATH", foreign.toString()));
+    HostCommandRunner programs = new HostCommandRunner(own, Map.of("PATH", foreign.toString()));
 
     assertThat(programs.find("sh").startsWith(foreign)).isFalse();
     assertThat(programs.path()).doesNotContain(foreign.toString());
@@ -100,7 +101,7 @@ final class RootPathsTest {
         Files.setAttribute(Files.createDirectory(own.resolve("staff")), "unix:mode", 0775);
     Path hook = Files.setAttribute(Files.createFile(shared.resolve("hook")), "unix:mode", 0755);
 
-    assertThatThrownBy(() -> new HostPrograms(own, Map.of()).find(hook.toString()))
+    assertThatThrownBy(() -> new HostCommandRunner(own, Map.of()).find(hook.toString()))
         .hasMessageContaining("a group can write to " + shared);
   }
 

@@ -31,7 +31,7 @@ class TemplateBootIT {
   @Timeout(30 * 60)
   void aCloneGetsItsKeyAndItsHostNameAndDoesNotUpgrade(String bootMode, @TempDir Path work)
       throws Exception {
-    HostPrograms programs = new HostPrograms(work, System.getenv());
+    HostCommandRunner programs = new HostCommandRunner(work, System.getenv());
     Map<String, String> options = templateOf(debian(programs), bootMode);
 
     List<String> console = new ProxmoxClone(programs, options).boot("vm1", KEY);
@@ -75,12 +75,12 @@ class TemplateBootIT {
   }
 
   /** Skips the test where the disk cannot be built or booted. */
-  private static Path debian(HostPrograms programs) throws IOException, InterruptedException {
+  private static Path debian(HostCommandRunner programs) throws IOException, InterruptedException {
     requirePrograms("qemu-system-x86_64", "genisoimage", "mmdebstrap", "mke2fs");
     requireSoftware(Files.exists(ProxmoxClone.FIRMWARE), "ovmf is not installed");
     assumeMachine(System.getProperty("user.name").equals("root"), "only root can build a Debian");
     String script = Path.of("../build/debian").toAbsolutePath().toString();
-    HostPrograms.Output built = programs.run(List.of("bash", script, "cloud-guest.raw"));
+    HostCommandRunner.Output built = programs.run(List.of("bash", script, "cloud-guest.raw"));
     requireSoftware(
         built.out().startsWith(BUILT), "no Debian can be created here: " + built.reason());
     return Path.of(built.out().strip().substring(BUILT.length()));

@@ -1,7 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ImageNames;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteCatalog;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -11,7 +11,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.view.DecisionStamp;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A region in memory with the image {@code web}. Its disks are qcow2 headers and zeros. */
-final class TestSite implements FollowPass.Source {
+final class TestSite implements FollowPass.ImageSource {
   static final RegionId SOUTH = new RegionId("south");
   static final long MIB = 1 << 20;
 
@@ -91,7 +91,7 @@ final class TestSite implements FollowPass.Source {
     return new SiteImage(
         image,
         List.of(),
-        new Open<>("RELEASED"),
+        new OpenEnum<>("RELEASED"),
         isLatest,
         Optional.empty(),
         List.of(releasedLater),
@@ -134,8 +134,8 @@ final class TestSite implements FollowPass.Source {
   }
 
   /** Returns what the host remembers, in a file beside its cache. */
-  SeenDecisions seen(FollowEntry entry, boolean acceptsOlder, Notes notes) {
-    return new SeenDecisions(decisionsFile(), entry, acceptsOlder, notes);
+  RollbackGuard seen(FollowEntry entry, boolean acceptsOlder, UserMessages notes) {
+    return new RollbackGuard(decisionsFile(), entry, acceptsOlder, notes);
   }
 
   Path decisionsFile() {

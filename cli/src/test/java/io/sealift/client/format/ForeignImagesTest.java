@@ -165,10 +165,10 @@ class ForeignImagesTest {
     Files.delete(raw);
 
     FileKind kind =
-        new ImageInspector().otherThanRaw(DiskSource.whole(directory.resolve(name))).orElseThrow();
+        new ImageInspector().detectKind(DiskSource.whole(directory.resolve(name))).orElseThrow();
 
     assertThat(kind).isEqualTo(expected);
-    assertThat(shell(kind.unpacking(Path.of(name)))).isZero();
+    assertThat(shell(kind.unpackCommand(Path.of(name)))).isZero();
     assertThat(Files.readAllBytes(raw)).isEqualTo(disk);
   }
 
@@ -184,7 +184,7 @@ class ForeignImagesTest {
           QED  | it"s.raw      | qemu-img convert -f qed -O raw 'it"s.raw' 'it"s.raw.raw'
           """)
   void theCommandsAreSafeForAnyName(FileKind kind, String name, String command) {
-    assertThat(kind.unpacking(Path.of(name))).isEqualTo(command);
+    assertThat(kind.unpackCommand(Path.of(name))).isEqualTo(command);
   }
 
   private int shell(String command) throws Exception {

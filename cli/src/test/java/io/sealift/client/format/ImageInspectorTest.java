@@ -49,7 +49,7 @@ class ImageInspectorTest {
     Path image = images().converted(images().rawDisk(), ImageFormat.QCOW2, "compat=1.1");
 
     assertThat(inspector.inspect(image, ImageFormat.RAW).sizeBytes()).isEqualTo(Files.size(image));
-    assertThat(inspector.otherThanRaw(DiskSource.whole(image))).contains(FileKind.QCOW2);
+    assertThat(inspector.detectKind(DiskSource.whole(image))).contains(FileKind.QCOW2);
   }
 
   @Test

@@ -6,19 +6,19 @@ import io.sealift.blocks.disk.FileDisk;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.client.disk.Qcow2Clusters;
 import io.sealift.client.download.ChecksumList;
-import io.sealift.client.format.BootLayout;
 import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.FileKind;
+import io.sealift.client.format.FirmwareDetector;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.nbd.ScriptedPeer;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.UserMessages;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -61,7 +61,7 @@ public enum FuzzedParser {
         | CommandFailure
         | MessageFormatException
         | FailureException refusal) {
-      if (!ForeignText.isPrintable(String.valueOf(refusal.getMessage()))) {
+      if (!TextSanitizer.isPrintable(String.valueOf(refusal.getMessage()))) {
         throw new AssertionError("a refusal must be one line of plain text", refusal);
       }
     }
@@ -73,8 +73,9 @@ public enum FuzzedParser {
           CommandFailure,
           MessageFormatException,
           FailureException {
-    try (Workspace workspace =
-        new Workspace(Path.of("."), 1 << 20, ProgressDisplay.SILENT, Notes.to(note -> {}))) {
+    try (ImportWorkspace workspace =
+        new ImportWorkspace(
+            Path.of("."), 1 << 20, ProgressDisplay.SILENT, UserMessages.to(note -> {}))) {
       Object unused =
           switch (this) {
             case DISK -> {
@@ -109,7 +110,7 @@ public enum FuzzedParser {
   /** An export reads the file that it replaces. */
   private static void readAsOlderVersion(DiskSource disk) throws IOException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
-      FileDisk.Bytes older = Qcow2Clusters.of(file);
+      FileDisk.SparseFile older = Qcow2Clusters.of(file);
       older.read(0, new byte[SECTOR], 0, (int) Math.min(SECTOR, older.sizeBytes()));
     } catch (FailureException e) {
       throw new AssertionError("a read has left the file", e);
@@ -118,14 +119,14 @@ public enum FuzzedParser {
 
   private static void readBootLayout(DiskSource disk) throws IOException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
-      var unused = BootLayout.onlyFirmware(List.of(file, file));
-      var unusedToo = BootLayout.bootsBothWays(file);
+      var unused = FirmwareDetector.onlyFirmware(List.of(file, file));
+      var unusedToo = FirmwareDetector.bootsBothWays(file);
     }
   }
 
   private static Optional<FileKind> kind(DiskSource file)
       throws IOException, ImageRefusedException {
-    return new ImageInspector().otherThanRaw(file);
+    return new ImageInspector().detectKind(file);
   }
 
   /**

@@ -3,16 +3,16 @@ package io.sealift.client.input;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.blocks.patch.OlderPages;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.Survey;
-import io.sealift.blocks.patch.SurveyAnswers;
-import io.sealift.blocks.patch.Unit;
-import io.sealift.blocks.patch.UnitApplier;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.patch.UnitMaker;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.DeltaBaseIndex;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.blocks.patch.FingerprintResponder;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchApplier;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.patch.PatchEncoder;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
@@ -30,10 +30,10 @@ import java.util.SplittableRandom;
 
 /** Two small disks, for the fuzzing of all that a patch's other side can send. */
 final class FuzzedPatch {
-  private static final int BLOCK = 2 * Pages.BYTES;
+  private static final int BLOCK = 2 * PageHasher.BYTES;
   private static final SnapshotGeometry GEOMETRY =
       new SnapshotGeometry(5 * BLOCK + 100, BLOCK, 3 * BLOCK);
-  private static final Pages PAGES = Pages.of(new byte[0]);
+  private static final PageHasher PAGES = PageHasher.of(new byte[0]);
   private static final Disk OLDER = disk(0);
   private static final Disk NEWER = disk(BLOCK + 9);
 
@@ -48,10 +48,11 @@ final class FuzzedPatch {
     new SplittableRandom(1).nextBytes(random);
     byte[] bytes = new byte[random.length];
     System.arraycopy(random, 0, bytes, distance, bytes.length - distance);
-    System.arraycopy(random, distance / Pages.BYTES * Pages.BYTES, bytes, 0, Pages.BYTES);
-    bytes[2 * BLOCK + Pages.BYTES + 99] ^= (byte) distance;
+    System.arraycopy(
+        random, distance / PageHasher.BYTES * PageHasher.BYTES, bytes, 0, PageHasher.BYTES);
+    bytes[2 * BLOCK + PageHasher.BYTES + 99] ^= (byte) distance;
     return new FileDisk(
-        new FileDisk.Bytes() {
+        new FileDisk.SparseFile() {
           @Override
           public long sizeBytes() {
             return bytes.length;
@@ -67,24 +68,24 @@ final class FuzzedPatch {
 
   /** Applies a unit of the first segment. The first byte chooses what its sender may use. */
   static byte[] apply(byte[] input) throws FailureException, MessageFormatException {
-    Unit unit = Unit.decode(GEOMETRY, 0, Arrays.copyOfRange(input, 1, input.length));
-    return new UnitApplier(OlderVersion.of(OLDER), reuse(input), StopSignal.NONE)
-        .apply(unit, new UnitBuffers());
+    PatchWindow unit = PatchWindow.decode(GEOMETRY, 0, Arrays.copyOfRange(input, 1, input.length));
+    return new PatchApplier(DeltaBase.of(OLDER), reuse(input), StopSignal.NONE)
+        .apply(unit, new PatchBuffers());
   }
 
   /** Gives a survey these answers, and makes units from its prints, which must be well-formed. */
-  static List<Unit> accept(byte[] input) throws FailureException, MessageFormatException {
-    try (Survey survey = survey(reuse(input))) {
+  static List<PatchWindow> accept(byte[] input) throws FailureException, MessageFormatException {
+    try (FingerprintExchange survey = survey(reuse(input))) {
       for (byte[] answer : messages(input)) {
         survey.accept(answer, NEWER::hashes);
       }
-      List<Unit> units =
-          survey.question().isEmpty() ? units(survey, OlderVersion.none()) : List.of();
-      for (Unit unit : units) {
+      List<PatchWindow> units =
+          survey.nextRequest().isEmpty() ? units(survey, DeltaBase.none()) : List.of();
+      for (PatchWindow unit : units) {
         try {
           var unused =
-              new UnitApplier(OlderVersion.none(), reuse(input), StopSignal.NONE)
-                  .apply(unit, new UnitBuffers());
+              new PatchApplier(DeltaBase.none(), reuse(input), StopSignal.NONE)
+                  .apply(unit, new PatchBuffers());
         } catch (MessageFormatException e) {
           throw new AssertionError("the maker's own unit is refused", e);
         }
@@ -95,26 +96,27 @@ final class FuzzedPatch {
 
   /** Answers these questions. */
   static List<byte[]> answer(byte[] input) throws FailureException, MessageFormatException {
-    SurveyAnswers answers = answers(reuse(input));
+    FingerprintResponder answers = answers(reuse(input));
     List<byte[]> all = new ArrayList<>();
     for (byte[] question : messages(input)) {
-      all.add(answers.answer(question));
+      all.add(answers.respond(question));
     }
     return all;
   }
 
   /** Returns valid inputs for each of the three parsers. */
-  static Map<FuzzedParser, byte[]> seeds(Reuse reuse)
+  static Map<FuzzedParser, byte[]> seeds(ReuseGranularity reuse)
       throws FailureException, MessageFormatException {
     List<byte[]> questions = new ArrayList<>();
     List<byte[]> answers = new ArrayList<>();
-    try (Survey survey = survey(reuse)) {
-      for (var next = survey.question(); next.isPresent(); next = survey.question()) {
+    try (FingerprintExchange survey = survey(reuse)) {
+      for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
         questions.add(next.get());
-        answers.add(answers(reuse).answer(next.get()));
+        answers.add(answers(reuse).respond(next.get()));
         survey.accept(answers.get(answers.size() - 1), NEWER::hashes);
       }
-      OlderVersion bytes = reuse == Reuse.ANY_BYTES ? OlderVersion.of(OLDER) : OlderVersion.none();
+      DeltaBase bytes =
+          reuse == ReuseGranularity.ANY_BYTES ? DeltaBase.of(OLDER) : DeltaBase.none();
       byte[] unit = units(survey, bytes).get(0).encode();
       // Without the padding, more changes hit the plan and the frame.
       int length = Math.min(unit.length, BitSet.valueOf(unit).length() / Byte.SIZE + 8);
@@ -126,41 +128,42 @@ final class FuzzedPatch {
     }
   }
 
-  private static List<Unit> units(Survey survey, OlderVersion bytes) throws FailureException {
-    Optional<OlderPages> pages =
+  private static List<PatchWindow> units(FingerprintExchange survey, DeltaBase bytes)
+      throws FailureException {
+    Optional<DeltaBaseIndex> pages =
         survey.table().isEmpty()
             ? Optional.empty()
-            : Optional.of(new OlderPages(survey.table().get(), 1 << 20, StopSignal.NONE));
-    List<Unit> units = new ArrayList<>();
-    new UnitMaker(NEWER, pages, bytes, StopSignal.NONE)
-        .make(NEWER.dataBlocks(0), new UnitBuffers()::lend, units::add);
+            : Optional.of(new DeltaBaseIndex(survey.table().get(), 1 << 20, StopSignal.NONE));
+    List<PatchWindow> units = new ArrayList<>();
+    new PatchEncoder(NEWER, pages, bytes, StopSignal.NONE)
+        .make(NEWER.dataBlocks(0), new PatchBuffers()::lend, units::add);
     return units;
   }
 
-  private static Survey survey(Reuse reuse) throws FailureException {
+  private static FingerprintExchange survey(ReuseGranularity reuse) throws FailureException {
     DiskHashes list =
         new DiskHashes(
             GEOMETRY,
             List.of(
                 DiskHashes.Segment.of(NEWER.hashes(0)), DiskHashes.Segment.of(NEWER.hashes(1))));
-    return new Survey(
+    return new FingerprintExchange(
         list,
         PAGES,
         reuse,
         Path.of(System.getProperty("java.io.tmpdir")),
-        Survey.MAX_OUTLINE_BYTES);
+        FingerprintExchange.MAX_OUTLINE_BYTES);
   }
 
-  private static SurveyAnswers answers(Reuse reuse) {
-    return new SurveyAnswers(OlderVersion.of(OLDER), PAGES, reuse, StopSignal.NONE);
+  private static FingerprintResponder answers(ReuseGranularity reuse) {
+    return new FingerprintResponder(DeltaBase.of(OLDER), PAGES, reuse, StopSignal.NONE);
   }
 
-  private static Reuse reuse(byte[] input) {
-    return (input[0] & 1) == 0 ? Reuse.WHOLE_PAGES : Reuse.ANY_BYTES;
+  private static ReuseGranularity reuse(byte[] input) {
+    return (input[0] & 1) == 0 ? ReuseGranularity.WHOLE_PAGES : ReuseGranularity.ANY_BYTES;
   }
 
-  private static byte code(Reuse reuse) {
-    return (byte) (reuse == Reuse.WHOLE_PAGES ? 0 : 1);
+  private static byte code(ReuseGranularity reuse) {
+    return (byte) (reuse == ReuseGranularity.WHOLE_PAGES ? 0 : 1);
   }
 
   /** After the first byte, each message has one byte for its length. */
@@ -174,7 +177,7 @@ final class FuzzedPatch {
     return messages;
   }
 
-  private static byte[] input(Reuse reuse, List<byte[]> messages) {
+  private static byte[] input(ReuseGranularity reuse, List<byte[]> messages) {
     ByteArrayOutputStream input = new ByteArrayOutputStream();
     input.write(code(reuse));
     for (byte[] message : messages) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -42,12 +42,13 @@ class InspectedFilesTest {
   private List<String> disks(byte[] input) throws Exception {
     PipedDisk piped =
         new PipedDisk(new ByteArrayInputStream(input), Optional.empty(), Optional.empty());
-    Workspace workspace =
-        new Workspace(directory, 1 << 20, ProgressDisplay.SILENT, Notes.to(notes::add));
+    ImportWorkspace workspace =
+        new ImportWorkspace(
+            directory, 1 << 20, ProgressDisplay.SILENT, UserMessages.to(notes::add));
     try (InspectedFiles source =
         InspectedFiles.open(
             List.of(new DiskInput.FromFile(PipedDisk.ARGUMENT)),
-            new FileRules(Optional.empty(), false),
+            new ImportFormatRules(Optional.empty(), false),
             workspace,
             Optional.of(piped))) {
       bootMode = source.findings().ovaFirmware();

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.Jazzer;
-import io.sealift.blocks.patch.Reuse;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.client.nbd.ScriptedPeer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -91,7 +91,7 @@ class ParserFuzzIT {
   }
 
   private void seedPatches() throws Exception {
-    for (Reuse reuse : Reuse.values()) {
+    for (ReuseGranularity reuse : ReuseGranularity.values()) {
       Map<FuzzedParser, byte[]> inputs = FuzzedPatch.seeds(reuse);
       // A seed that is refused would leave the later checks unfuzzed.
       assertThat(FuzzedPatch.apply(inputs.getOrDefault(FuzzedParser.UNIT, new byte[1])))

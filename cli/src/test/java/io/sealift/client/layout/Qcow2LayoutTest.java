@@ -3,7 +3,7 @@ package io.sealift.client.layout;
 import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.SnapshotGeometry;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -79,7 +79,7 @@ class Qcow2LayoutTest {
                 number -> {
                   BitSet one = new BitSet();
                   one.set((int) (number % 128));
-                  return new Blocks(geometry, (int) (number / 128), one);
+                  return new BlockSet(geometry, (int) (number / 128), one);
                 })
             .toList());
   }

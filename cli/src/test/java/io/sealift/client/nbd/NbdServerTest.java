@@ -117,7 +117,7 @@ class NbdServerTest {
       throws IOException {
     NbdWire wire = oldClient("disk");
     new NbdRequest((short) 0, type, 7, position, length).send(wire);
-    wire.send(ByteBuffer.allocate(5).position(type == Nbd.CMD_WRITE ? length : 0));
+    wire.send(ByteBuffer.allocate(5).position(type == NbdProtocol.CMD_WRITE ? length : 0));
     assertThat(wire.receive(16).getInt(4)).isEqualTo(error);
     assertReads(wire, SIZE - 3, 3);
   }
@@ -222,14 +222,17 @@ class NbdServerTest {
     NbdWire wire = new NbdWire(connect());
     wire.receive(18);
     wire.send(
-        ByteBuffer.allocate(16).putInt(1).putLong(Nbd.OPTION_MAGIC).putInt(Nbd.OPT_EXPORT_NAME));
+        ByteBuffer.allocate(16)
+            .putInt(1)
+            .putLong(NbdProtocol.OPTION_MAGIC)
+            .putInt(NbdProtocol.OPT_EXPORT_NAME));
     wire.send(NbdWire.counted(name, 0));
     assertThat(wire.receive(134).getLong()).isEqualTo(SIZE);
     return wire;
   }
 
   private static void read(NbdWire wire, int position, int length) throws IOException {
-    new NbdRequest((short) 0, Nbd.CMD_READ, position, position, length).send(wire);
+    new NbdRequest((short) 0, NbdProtocol.CMD_READ, position, position, length).send(wire);
   }
 
   private void assertReads(NbdWire wire, int position, int length) throws IOException {

@@ -3,7 +3,7 @@ package io.sealift.client.nbd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +16,7 @@ import java.util.Optional;
 /** Plays fixed bytes to the NBD server or client, without threads, and records their output. */
 public final class ScriptedPeer implements ByteChannel {
   private static final int DISK_BYTES = 1000;
-  private static final ReplyBuffers.Buffer BUFFER = new ReplyBuffers.Buffer(1024);
+  private static final ReplyBufferPool.Buffer BUFFER = new ReplyBufferPool.Buffer(1024);
   private final ByteBuffer input;
   private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
@@ -51,7 +51,7 @@ public final class ScriptedPeer implements ByteChannel {
       client.findData(0, (start, end) -> Objects.checkFromToIndex(start, end, client.sizeBytes()));
       client.read(496, new byte[8], 8);
     } catch (IOException e) {
-      assertThat(e.getMessage()).matches(ForeignText::isPrintable);
+      assertThat(e.getMessage()).matches(TextSanitizer::isPrintable);
     }
     return output.toByteArray();
   }
@@ -60,7 +60,7 @@ public final class ScriptedPeer implements ByteChannel {
   public byte[] runServer() {
     NbdWire wire = new NbdWire(this);
     try (NbdHandshake handshake = new NbdHandshake(wire, new HalfEmpty())) {
-      Optional<NbdHandshake.Agreement> agreement = handshake.run();
+      Optional<NbdHandshake.NegotiatedSession> agreement = handshake.run();
       while (agreement.isPresent()) {
         new NbdReply(wire, agreement.get(), NbdRequest.receive(wire), BUFFER).send();
       }
@@ -93,7 +93,7 @@ public final class ScriptedPeer implements ByteChannel {
   @Override
   public void close() {}
 
-  private static final class HalfEmpty implements NbdExports, FileDisk.Bytes {
+  private static final class HalfEmpty implements NbdExports, FileDisk.SparseFile {
     @Override
     public List<String> names() {
       return List.of("disk");

@@ -42,8 +42,8 @@ final class TestExports implements NbdExports {
     if (name.isEmpty()) {
       throw new FailureException(FailureCode.SOURCE_GONE, "no such image");
     }
-    FileDisk.Bytes disk =
-        new FileDisk.Bytes() {
+    FileDisk.SparseFile disk =
+        new FileDisk.SparseFile() {
           @Override
           public long sizeBytes() {
             return bytes.length;

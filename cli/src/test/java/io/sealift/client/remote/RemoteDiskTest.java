@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.FileDisk;
@@ -37,7 +37,7 @@ class RemoteDiskTest {
   private final byte[] content = new byte[SIZE];
   private final Disk stored =
       new FileDisk(
-          new FileDisk.Bytes() {
+          new FileDisk.SparseFile() {
             @Override
             public long sizeBytes() {
               return SIZE;
@@ -58,10 +58,10 @@ class RemoteDiskTest {
   private final BlockSource source =
       new BlockSource() {
         @Override
-        public void awaitRight() {}
+        public void awaitPermission() {}
 
         @Override
-        public void fetch(Blocks blocks, SegmentWriter writer) throws IOException {
+        public void fetch(BlockSet blocks, SegmentWriter writer) throws IOException {
           for (int block : blocks.numbers()) {
             long number = GEOMETRY.firstBlock(blocks.segment()) + block;
             if (fails.test(number)) {

@@ -8,7 +8,7 @@ import io.sealift.client.site.SavedSites.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
@@ -40,7 +40,7 @@ class SavedSitesTest {
     SessionJson session =
         new SessionJson(
             new AccountId("alice"),
-            new Open<>("USER"),
+            new OpenEnum<>("USER"),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

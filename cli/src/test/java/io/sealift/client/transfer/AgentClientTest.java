@@ -9,15 +9,15 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.net.dial.AgentPorts;
+import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.dial.Way;
 import io.sealift.net.http.BlockConnection;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.SegmentTransfer;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -66,7 +66,7 @@ class AgentClientTest {
 
   @Test
   void anAnnouncementThatNobodyAnswersIsGivenUp() {
-    assertThatThrownBy(() -> client.download(disk, 0, Transfer.FULL, channel -> {}))
+    assertThatThrownBy(() -> client.download(disk, 0, TransferMode.FULL, channel -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nothing has moved for 100 ms");
   }
@@ -75,9 +75,9 @@ class AgentClientTest {
   void aBlockPortThatNeitherTakesNorAnswersIsGivenUp() throws Exception {
     var ready = new SegmentTransfer.Ready(new Endpoint("127.0.0.1", silent.getLocalPort()), "t-1");
     var timeouts = new BlockConnection.Timeouts(Duration.ofSeconds(10), SHORT);
-    try (AgentWire wire =
-        AgentWire.open(
-            new AgentClient.Announced(Dialer.of(ready.endpoint()), ready.transferId()),
+    try (BlockPortStream wire =
+        BlockPortStream.open(
+            new AgentClient.AnnouncedTransfer(Dialer.of(ready.endpoint()), ready.transferId()),
             "/v1/uploads/s-1/0",
             timeouts)) {
       assertThatThrownBy(() -> wire.read(new byte[1], 1, StopSignal.NONE))
@@ -100,7 +100,7 @@ class AgentClientTest {
             .put("endpoint", "victim:2375")
             .put("transferId", "t1");
 
-    Way proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
+    DialRoute proved = Dialer.of(new Endpoint("127.0.0.1", 1)).ways().get(0);
     assertThat(client.ready(received(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
     assertThatThrownBy(
@@ -109,7 +109,7 @@ class AgentClientTest {
         .hasMessage("the agent's answer is malformed");
   }
 
-  private static HttpAnswer received(Object body) throws IOException {
-    return new HttpAnswer(200, ApiJson.encode(body), "", "");
+  private static BufferedResponse received(Object body) throws IOException {
+    return new BufferedResponse(200, ApiJson.encode(body), "", "");
   }
 }

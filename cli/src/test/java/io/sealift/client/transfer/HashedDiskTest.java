@@ -3,8 +3,8 @@ package io.sealift.client.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.blocks.patch.UnitPool;
-import io.sealift.blocks.transfer.UploadPatch;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.transfer.UploadPatchSender;
 import io.sealift.client.disk.DiskFile;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -35,7 +35,7 @@ class HashedDiskTest {
       bytes[3 * BLOCK] = 2;
       Files.write(path, bytes);
 
-      try (UploadPatch patch = disk.patch(new SnapshotId("s-1"), new UnitPool(0), 0)) {
+      try (UploadPatchSender patch = disk.patch(new SnapshotId("s-1"), new PatchBufferPool(0), 0)) {
         assertThat(disk.hashes().contains(disk.sender(0, patch).hashes())).isTrue();
         assertThatThrownBy(() -> disk.sender(1, patch))
             .hasMessage(path + " changed during the import");

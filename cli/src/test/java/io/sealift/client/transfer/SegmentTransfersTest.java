@@ -45,7 +45,7 @@ class SegmentTransfersTest {
     Iterator<IOException> next = List.of(failures).iterator();
     new SegmentTransfers(OFFER, () -> OFFER, 1, timeout)
         .run(
-            List.of(new SegmentTransfers.Piece(0, 0)),
+            List.of(new SegmentTransfers.SegmentRef(0, 0)),
             (agent, disk, piece) -> {
               if (next.hasNext()) {
                 throw next.next();
@@ -94,7 +94,7 @@ class SegmentTransfersTest {
         };
     new SegmentTransfers(OFFER, offers, 1, Duration.ofHours(1), 2)
         .run(
-            List.of(new SegmentTransfers.Piece(0, 0)),
+            List.of(new SegmentTransfers.SegmentRef(0, 0)),
             (agent, disk, piece) -> {
               if (attempts.incrementAndGet() <= 3) {
                 if (!isNoticedLate) {

@@ -11,7 +11,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The blocks of one segment that hold data, with the SHA-256 of each. These are the leaves of the disk's Merkle tree: the list is verified against {@link DiskHashes}, and each block against the list. Immutable.
+ * The blocks of one segment that hold data, with the SHA-256 of each. These are the leaves of the
+ * disk's Merkle tree: the list is verified against {@link DiskHashes}, and each block against the
+ * list. Immutable.
  *
  * <p>Hashes reveal whether a disk holds known data. So they must be encrypted in stores and on the
  * network, and must not be logged.
@@ -24,7 +26,7 @@ public final class BlockHashes {
 
   private static final byte[] LABEL = "sealift segment 1\n".getBytes(StandardCharsets.US_ASCII);
 
-  private final Blocks blocks;
+  private final BlockSet blocks;
   private final int[] numbers;
   private final byte[] hashes;
 
@@ -33,7 +35,7 @@ public final class BlockHashes {
    *
    * @param hashes 32 bytes for each block, in ascending order of the blocks
    */
-  public BlockHashes(Blocks blocks, byte[] hashes) {
+  public BlockHashes(BlockSet blocks, byte[] hashes) {
     if (hashes.length != blocks.count() * BlockHash.LENGTH) {
       throw new IllegalArgumentException("each block must have one hash");
     }
@@ -42,13 +44,16 @@ public final class BlockHashes {
     this.hashes = hashes;
   }
 
-  /** Reads the result of {@link #encode}, which must name at least one block. 
- * @throws MessageFormatException if the bitmap is malformed or empty, or if the number of hashes does not match it
- */
+  /**
+   * Reads the result of {@link #encode}, which must name at least one block.
+   *
+   * @throws MessageFormatException if the bitmap is malformed or empty, or if the number of hashes
+   *     does not match it
+   */
   public static BlockHashes decode(SnapshotGeometry geometry, int segment, byte[] encoded)
       throws MessageFormatException {
     ByteBuffer bytes = ByteBuffer.wrap(encoded);
-    Blocks blocks = Blocks.decode(geometry, segment, bytes);
+    BlockSet blocks = BlockSet.decode(geometry, segment, bytes);
     if (bytes.remaining() != blocks.count() * BlockHash.LENGTH) {
       throw new MessageFormatException("each block must have one hash");
     }
@@ -61,7 +66,7 @@ public final class BlockHashes {
     return ByteBuffer.allocate(bitmap.length + hashes.length).put(bitmap).put(hashes).array();
   }
 
-  public Blocks blocks() {
+  public BlockSet blocks() {
     return blocks;
   }
 
@@ -75,7 +80,7 @@ public final class BlockHashes {
   }
 
   /** Returns the blocks that have the same hash at the same place in the other list. */
-  public Blocks equalIn(BlockHashes other) {
+  public BlockSet equalIn(BlockHashes other) {
     BitSet equal = new BitSet();
     for (int block : blocks.and(other.blocks.toBitSet()).numbers()) {
       equal.set(block, MessageDigest.isEqual(of(block), other.of(block)));

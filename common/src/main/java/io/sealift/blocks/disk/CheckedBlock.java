@@ -20,12 +20,15 @@ public final class CheckedBlock implements AutoCloseable {
   private int length;
   private int frameLength;
 
-  /** Delivers the {@linkplain Frames frame} of one block. */
+  /** Delivers the {@linkplain BlockCompression frame} of one block. */
   @FunctionalInterface
-  public interface Frame {
-    /** Reads the frame into the start of the array. Returns its length, or 0 if there is no frame. 
- * @throws FailureException if the frame cannot be read or decrypted, with the code of its disk or connection
- */
+  public interface FrameReader {
+    /**
+     * Reads the frame into the start of the array. Returns its length, or 0 if there is no frame.
+     *
+     * @throws FailureException if the frame cannot be read or decrypted, with the code of its disk
+     *     or connection
+     */
     int readInto(byte[] frame) throws FailureException;
   }
 
@@ -36,10 +39,12 @@ public final class CheckedBlock implements AutoCloseable {
 
   /**
    * Reads a block. Returns false unless it matches its hash; the buffer is then empty. A block of
-   * zeros never matches, because a disk could otherwise have several digests. 
- * @throws FailureException only if {@code source} throws it
- */
-  public boolean tryLoad(BlockHashes hashes, int block, Frame source) throws FailureException {
+   * zeros never matches, because a disk could otherwise have several digests.
+   *
+   * @throws FailureException only if {@code source} throws it
+   */
+  public boolean tryLoad(BlockHashes hashes, int block, FrameReader source)
+      throws FailureException {
     number = NONE;
     length = hashes.blocks().length(block);
     frameLength = source.readInto(frame);
@@ -48,7 +53,7 @@ public final class CheckedBlock implements AutoCloseable {
     }
     if (frameLength < length) {
       decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
-      if (!Frames.decompress(frame, frameLength, decompressed, length)) {
+      if (!BlockCompression.decompress(frame, frameLength, decompressed, length)) {
         return false;
       }
     }
@@ -61,9 +66,13 @@ public final class CheckedBlock implements AutoCloseable {
     return true;
   }
 
-  /** Reads a block into this buffer, and verifies it.
- * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash, or with the code of the source's failure */
-  public void load(BlockHashes hashes, int block, Frame source) throws FailureException {
+  /**
+   * Reads a block into this buffer, and verifies it.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash, or
+   *     with the code of the source's failure
+   */
+  public void load(BlockHashes hashes, int block, FrameReader source) throws FailureException {
     if (!tryLoad(hashes, block, source)) {
       throw new FailureException(
           FailureCode.DIGEST_MISMATCH,

@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.function.ObjIntConsumer;
 
 /**
- * The plain bytes of a disk, which can be read block by block and in any order. Reading damaged data throws an exception, and never returns zeros. Used by one thread at a time.
+ * The plain bytes of a disk, which can be read block by block and in any order. Reading damaged
+ * data throws an exception, and never returns zeros. Used by one thread at a time.
  */
 public interface Disk extends AutoCloseable {
   SnapshotGeometry geometry();
@@ -16,38 +17,48 @@ public interface Disk extends AutoCloseable {
   /** Returns an upper bound for the size of all blocks that hold data. Reads no block. */
   long maxDataBytes();
 
-  /** Returns the blocks of a segment that hold data. All others are zeros. 
- * @throws FailureException as {@link #read} does
- */
-  Blocks dataBlocks(int segment) throws FailureException;
+  /**
+   * Returns the blocks of a segment that hold data. All others are zeros.
+   *
+   * @throws FailureException as {@link #read} does
+   */
+  BlockSet dataBlocks(int segment) throws FailureException;
 
-  /** Reads any block of the disk into the start of the array, and returns its length. 
- * @throws FailureException for example with {@code SOURCE_CORRUPT} if a stored block is damaged, or with {@code FILE_REFUSED} if the user's file cannot be read
- */
+  /**
+   * Reads any block of the disk into the start of the array, and returns its length.
+   *
+   * @throws FailureException for example with {@code SOURCE_CORRUPT} if a stored block is damaged,
+   *     or with {@code FILE_REFUSED} if the user's file cannot be read
+   */
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
-   * Like {@link #read}, but returns the block's {@linkplain Frames frame}, as the disk keeps it. 
- * @throws FailureException as {@link #read} does
- */
+   * Like {@link #read}, but returns the block's {@linkplain BlockCompression frame}, as the disk
+   * keeps it.
+   *
+   * @throws FailureException as {@link #read} does
+   */
   default int readFrame(int segment, int block, byte[] into) throws FailureException {
     return read(segment, block, into);
   }
 
-  /** Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block. 
- * @throws FailureException as {@link #read} does
- */
+  /**
+   * Returns the hashes of a segment's blocks. Unless the disk keeps them, it reads each block.
+   *
+   * @throws FailureException as {@link #read} does
+   */
   default BlockHashes hashes(int segment) throws FailureException {
     return readHashes(segment, (plain, length) -> {});
   }
 
   /**
-   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader. 
- * @throws FailureException as {@link #read} does
- */
+   * Reads and hashes the blocks of a segment, and passes each one with its length to the reader.
+   *
+   * @throws FailureException as {@link #read} does
+   */
   default BlockHashes readHashes(int segment, ObjIntConsumer<byte[]> reader)
       throws FailureException {
-    Blocks blocks = dataBlocks(segment);
+    BlockSet blocks = dataBlocks(segment);
     ByteBuffer hashes = ByteBuffer.allocate(blocks.count() * BlockHash.LENGTH);
     byte[] plain = new byte[blocks.isEmpty() ? 0 : geometry().blockSizeBytes()];
     for (int block : blocks.numbers()) {
@@ -59,10 +70,12 @@ public interface Disk extends AutoCloseable {
     return new BlockHashes(blocks, hashes.array());
   }
 
-  /** Returns those of the wanted blocks that this disk may have at the same place. 
- * @throws FailureException as {@link #read} does
- */
-  default Blocks candidates(BlockHashes wanted) throws FailureException {
+  /**
+   * Returns those of the wanted blocks that this disk may have at the same place.
+   *
+   * @throws FailureException as {@link #read} does
+   */
+  default BlockSet candidates(BlockHashes wanted) throws FailureException {
     return wanted.blocks().and(dataBlocks(wanted.blocks().segment()).toBitSet());
   }
 

@@ -36,10 +36,10 @@ public final class DiskHashes {
 
   /** The entry of one segment. It needs much less memory than the hashes of its blocks. */
   public static final class Segment {
-    private final Blocks blocks;
+    private final BlockSet blocks;
     private final byte[] hash;
 
-    private Segment(Blocks blocks, byte[] hash) {
+    private Segment(BlockSet blocks, byte[] hash) {
       this.blocks = blocks;
       this.hash = hash;
     }
@@ -53,7 +53,9 @@ public final class DiskHashes {
     }
   }
 
-  /** Builds the list from distinct segments, in any order. Segments without data may be left out. */
+  /**
+   * Builds the list from distinct segments, in any order. Segments without data may be left out.
+   */
   public DiskHashes(SnapshotGeometry geometry, Collection<Segment> segments) {
     this.geometry = geometry;
     this.segments =
@@ -72,9 +74,11 @@ public final class DiskHashes {
     this.digest = DiskDigest.of(sha256.digest(encode()));
   }
 
-  /** Reads the result of {@link #encode}. The caller must still {@link #require} its digest. 
- * @throws MessageFormatException if the list is truncated, or a segment is out of order or range
- */
+  /**
+   * Reads the result of {@link #encode}. The caller must still {@link #require} its digest.
+   *
+   * @throws MessageFormatException if the list is truncated, or a segment is out of order or range
+   */
   public static DiskHashes decode(SnapshotGeometry geometry, byte[] encoded)
       throws MessageFormatException {
     List<Segment> segments = new ArrayList<>();
@@ -85,7 +89,7 @@ public final class DiskHashes {
       if (number <= previous || number >= geometry.segmentCount()) {
         throw new MessageFormatException("the list of segments is out of order or range");
       }
-      Blocks blocks = Blocks.decode(geometry, number, bytes);
+      BlockSet blocks = BlockSet.decode(geometry, number, bytes);
       byte[] hash = new byte[BlockHash.LENGTH];
       if (bytes.remaining() < hash.length) {
         throw new MessageFormatException("the list of segments ends too early");
@@ -125,21 +129,22 @@ public final class DiskHashes {
   }
 
   /** Returns the blocks of each segment that holds data, in ascending order. */
-  public List<Blocks> dataBlocks() {
+  public List<BlockSet> dataBlocks() {
     return segments.stream().map(segment -> segment.blocks).toList();
   }
 
   /** Returns the blocks of one segment that hold data. There may be none. */
-  public Blocks dataBlocks(int segment) {
+  public BlockSet dataBlocks(int segment) {
     return find(segment)
         .map(found -> found.blocks)
-        .orElseGet(() -> new Blocks(geometry, segment, new BitSet()));
+        .orElseGet(() -> new BlockSet(geometry, segment, new BitSet()));
   }
 
   /**
-   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. If the older disk has another size, all segments count as changed.
+   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. If the
+   * older disk has another size, all segments count as changed.
    */
-  public List<Blocks> changedSince(DiskHashes older) {
+  public List<BlockSet> changedSince(DiskHashes older) {
     if (!geometry.equals(older.geometry)) {
       return dataBlocks();
     }
@@ -171,8 +176,11 @@ public final class DiskHashes {
         .isPresent();
   }
 
-  /** Verifies the block hashes of one segment.
- * @throws FailureException with {@code DIGEST_MISMATCH} if this disk does not have these blocks */
+  /**
+   * Verifies the block hashes of one segment.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if this disk does not have these blocks
+   */
   public void require(BlockHashes hashes) throws FailureException {
     if (!contains(hashes)) {
       throw new FailureException(
@@ -181,8 +189,11 @@ public final class DiskHashes {
     }
   }
 
-  /** Verifies this list against a disk's digest.
- * @throws FailureException with {@code DIGEST_MISMATCH} if the list has another digest */
+  /**
+   * Verifies this list against a disk's digest.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the list has another digest
+   */
   public void require(DiskDigest expected) throws FailureException {
     if (!digest.equals(expected)) {
       throw new FailureException(

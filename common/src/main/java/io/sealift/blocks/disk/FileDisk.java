@@ -11,16 +11,19 @@ import java.util.stream.IntStream;
  * with data, only the first bytes are read twice. If the disk is larger than its file, the rest is
  * zeros. Thread-safe if the file is.
  */
-public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implements Disk {
+public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) implements Disk {
   private static final int PROBE_BYTES = 4 << 10;
 
   /** The bytes of a file. Positions and lengths count bytes. */
-  public interface Bytes {
+  public interface SparseFile {
     long sizeBytes();
 
-    /** Fills a range of the array. 
- * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has become too short
- */
+    /**
+     * Fills a range of the array.
+     *
+     * @throws FailureException with {@code FILE_REFUSED} if a local file cannot be read, or has
+     *     become too short
+     */
     void read(long position, byte[] into, int offset, int length) throws FailureException;
 
     /** Returns the first position from this one on that is not in a hole. */
@@ -42,7 +45,7 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
   }
 
   /** Returns the blocks of the segment that are not in a hole of the file. Reads no data. */
-  public Blocks writtenBlocks(int segment) {
+  public BlockSet writtenBlocks(int segment) {
     BitSet blocks = new BitSet();
     long start = geometry.segmentOffset(segment);
     long end = Math.min(file.sizeBytes(), start + geometry.segmentLength(segment));
@@ -54,12 +57,12 @@ public record FileDisk(FileDisk.Bytes file, SnapshotGeometry geometry) implement
       blocks.set(first, last + 1);
       data = hole < end ? file.nextData(hole) : end;
     }
-    return new Blocks(geometry, segment, blocks);
+    return new BlockSet(geometry, segment, blocks);
   }
 
   @Override
-  public Blocks dataBlocks(int segment) throws FailureException {
-    Blocks written = writtenBlocks(segment);
+  public BlockSet dataBlocks(int segment) throws FailureException {
+    BlockSet written = writtenBlocks(segment);
     BitSet zeros = new BitSet();
     byte[] buffer = new byte[written.isEmpty() ? 0 : geometry.blockSizeBytes()];
     for (int block : written.numbers()) {

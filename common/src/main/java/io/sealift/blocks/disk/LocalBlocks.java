@@ -3,18 +3,24 @@ package io.sealift.blocks.disk;
 import io.sealift.model.FailureException;
 
 /**
- * Blocks that a receiver may have already. They are not trusted, so the receiver checks each block against its hash.
+ * Blocks that a receiver may have already. They are not trusted, so the receiver checks each block
+ * against its hash.
  */
 public interface LocalBlocks {
-  /** Returns those of the wanted blocks that may be here, at the same place. 
- * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
- */
-  Blocks candidates(BlockHashes wanted) throws FailureException;
+  /**
+   * Returns those of the wanted blocks that may be here, at the same place.
+   *
+   * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  BlockSet candidates(BlockHashes wanted) throws FailureException;
 
   /**
-   * Reads the {@linkplain Frames frame} of a candidate. Returns its length, or 0 if it cannot be
-   * read. 
- * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
- */
+   * Reads the {@linkplain BlockCompression frame} of a candidate. Returns its length, or 0 if it
+   * cannot be read.
+   *
+   * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
   int readFrame(int segment, int block, byte[] into) throws FailureException;
 }

@@ -5,7 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A hash table with linear probing, from fingerprints or {@link Anchors} to page numbers. If pages share a key, the first page is kept. May be read by many threads once it is filled.
+ * A hash table with linear probing, from fingerprints or {@link ContentAnchors} to page numbers. If
+ * pages share a key, the first page is kept. May be read by many threads once it is filled.
  */
 final class PageIndex {
   static final int BYTES_PER_KEY = 8;
@@ -20,11 +21,15 @@ final class PageIndex {
   private static final long NUMBER_MASK = 0xFFFF_FFFFL;
 
   /**
-   * Limits the probes of one lookup, because a hostile receiver can choose keys that collide. Honest keys almost never reach the limit.
+   * Limits the probes of one lookup, because a hostile receiver can choose keys that collide.
+   * Honest keys almost never reach the limit.
    */
   private static final int MAX_TRIES = 1024;
 
-  /** The packed entries, plus one byte of padding, because each 7-byte entry is read as a long. An entry of 0 is free. */
+  /**
+   * The packed entries, plus one byte of padding, because each 7-byte entry is read as a long. An
+   * entry of 0 is free.
+   */
   private final byte[] entries;
 
   private final int places;
@@ -44,7 +49,7 @@ final class PageIndex {
     if (key == 0 || page > NUMBER_MASK) {
       return;
     }
-    long mixed = key * Anchors.MIXER;
+    long mixed = key * ContentAnchors.MIXER;
     int place = place(mixed);
     long entry = ((mixed << Integer.SIZE) | page) & ENTRY_MASK;
     if (place >= 0 && entry(place) == 0 && free > 0) {
@@ -56,7 +61,7 @@ final class PageIndex {
 
   /** Returns the number of a page that probably has this key, or -1. */
   long find(long key) {
-    int place = place(key * Anchors.MIXER);
+    int place = place(key * ContentAnchors.MIXER);
     long entry = place < 0 ? 0 : entry(place);
     return entry == 0 ? -1 : entry & NUMBER_MASK;
   }

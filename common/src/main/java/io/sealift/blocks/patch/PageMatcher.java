@@ -10,27 +10,31 @@ import java.util.List;
  * It needs only the older version's fingerprints, and none of its bytes. Confined to one thread.
  */
 final class PageMatcher {
-  private final OlderPages older;
-  private final OlderPages.Search search;
+  private final DeltaBaseIndex older;
+  private final DeltaBaseIndex.Search search;
   private final byte[] plain;
   private final int length;
   private final long[] fingerprints;
   private final long[] anchors;
 
-  /** For each page, the number of an equal old page, or {@link Step#ZEROS}, or {@link Step#NEW}. */
+  /**
+   * For each page, the number of an equal old page, or {@link PatchInstruction#ZEROS}, or {@link
+   * PatchInstruction#NEW}.
+   */
   private final long[] equal;
 
   /** For each page without an equal one, an old page with the same anchor, or -1. */
   private final long[] similar;
 
-  private final List<Step> steps = new ArrayList<>();
+  private final List<PatchInstruction> steps = new ArrayList<>();
 
   /**
    * Searches the first {@code length} bytes.
    *
    * @param places for each page, its number on the newer disk
    */
-  PageMatcher(OlderPages older, byte[] plain, int length, long[] places) throws FailureException {
+  PageMatcher(DeltaBaseIndex older, byte[] plain, int length, long[] places)
+      throws FailureException {
     this.older = older;
     this.search = older.new Search();
     this.plain = plain;
@@ -40,8 +44,9 @@ final class PageMatcher {
     this.equal = new long[places.length];
     this.similar = new long[places.length];
     for (int page = 0; page < places.length; page++) {
-      fingerprints[page] = older.pages().fingerprint(plain, length, page * Pages.BYTES);
-      equal[page] = Pages.isZero(plain, length, page) ? Step.ZEROS : Step.NEW;
+      fingerprints[page] = older.pages().fingerprint(plain, length, page * PageHasher.BYTES);
+      equal[page] =
+          PageHasher.isZero(plain, length, page) ? PatchInstruction.ZEROS : PatchInstruction.NEW;
     }
     findEqual(places);
     if (search.widen(equal)) {
@@ -56,7 +61,7 @@ final class PageMatcher {
   }
 
   /** Returns the patch instructions, which together produce all searched bytes. */
-  List<Step> steps() {
+  List<PatchInstruction> steps() {
     return steps;
   }
 
@@ -67,12 +72,13 @@ final class PageMatcher {
 
   /** Whether the older version has this page, and it is not zeros. */
   boolean isKnown(long oldPage) throws FailureException {
-    return search.fingerprint(oldPage) != Pages.NONE;
+    return search.fingerprint(oldPage) != PageHasher.NONE;
   }
 
   private void findEqual(long[] places) throws FailureException {
     for (int page = 0; page < equal.length; page++) {
-      // Try the old page after the previous match before the index, because long runs are cheap to encode and to read.
+      // Try the old page after the previous match before the index, because long runs are cheap to
+      // encode and to read.
       long next = page > 0 && equal[page - 1] >= 0 ? equal[page - 1] + 1 : -1;
       if (isOpen(page) && !take(page, next) && !take(page, places[page])) {
         var unused = take(page, search.withFingerprint(fingerprints[page]));
@@ -86,23 +92,23 @@ final class PageMatcher {
   }
 
   private boolean isOpen(int page) {
-    return equal[page] == Step.NEW && fingerprints[page] != Pages.NONE;
+    return equal[page] == PatchInstruction.NEW && fingerprints[page] != PageHasher.NONE;
   }
 
   private boolean take(int page, long oldPage) throws FailureException {
     boolean isEqual = search.fingerprint(oldPage) == fingerprints[page];
-    equal[page] = isEqual ? oldPage : Step.NEW;
+    equal[page] = isEqual ? oldPage : PatchInstruction.NEW;
     return isEqual;
   }
 
   private void findSimilar() throws FailureException {
     Arrays.fill(similar, -1);
     for (int page = 0; page < equal.length && older.hasAnchors(); page++) {
-      if (equal[page] == Step.NEW) {
-        if (anchors[page] == Anchors.NONE) {
-          anchors[page] = Anchors.shortOf(older.pages(), plain, length, page);
+      if (equal[page] == PatchInstruction.NEW) {
+        if (anchors[page] == ContentAnchors.NONE) {
+          anchors[page] = ContentAnchors.shortOf(older.pages(), plain, length, page);
         }
-        similar[page] = search.withAnchor(Anchors.key(anchors[page]));
+        similar[page] = search.withAnchor(ContentAnchors.key(anchors[page]));
       }
     }
   }
@@ -110,14 +116,14 @@ final class PageMatcher {
   private void addSteps() throws FailureException {
     for (int page = 0; page < equal.length; ) {
       int end = page + 1;
-      if (equal[page] == Step.NEW) {
-        while (end < equal.length && equal[end] == Step.NEW) {
+      if (equal[page] == PatchInstruction.NEW) {
+        while (end < equal.length && equal[end] == PatchInstruction.NEW) {
           end++;
         }
         addGap(page, end);
       } else {
-        long from = equal[page] < 0 ? equal[page] : equal[page] * Pages.BYTES;
-        new Step(Pages.lengthOf(page, length), from).addTo(steps);
+        long from = equal[page] < 0 ? equal[page] : equal[page] * PageHasher.BYTES;
+        new PatchInstruction(PageHasher.lengthOf(page, length), from).addTo(steps);
       }
       page = end;
     }
@@ -128,34 +134,34 @@ final class PageMatcher {
    * find.
    */
   private void addGap(int firstPage, int endPage) throws FailureException {
-    int done = firstPage * Pages.BYTES;
-    int end = Math.min(length, endPage * Pages.BYTES);
+    int done = firstPage * PageHasher.BYTES;
+    int end = Math.min(length, endPage * PageHasher.BYTES);
     for (int page = firstPage; page < endPage; page++) {
       if (similar[page] < 0) {
         continue;
       }
       int at =
-          page * Pages.BYTES
-              + Anchors.offset(anchors[page])
-              - Anchors.offset(search.anchor(similar[page]));
-      long shift = similar[page] * Pages.BYTES - at;
-      if (at + Pages.BYTES <= done || done == end || !isOldPage(at, shift)) {
+          page * PageHasher.BYTES
+              + ContentAnchors.offset(anchors[page])
+              - ContentAnchors.offset(search.anchor(similar[page]));
+      long shift = similar[page] * PageHasher.BYTES - at;
+      if (at + PageHasher.BYTES <= done || done == end || !isOldPage(at, shift)) {
         continue;
       }
       int from = at;
-      int to = at + Pages.BYTES;
-      while (from > done && isOldPage(from - Pages.BYTES, shift)) {
-        from -= Pages.BYTES;
+      int to = at + PageHasher.BYTES;
+      while (from > done && isOldPage(from - PageHasher.BYTES, shift)) {
+        from -= PageHasher.BYTES;
       }
       while (to < end && isOldPage(to, shift)) {
-        to += Pages.BYTES;
+        to += PageHasher.BYTES;
       }
       from = Math.max(from, done);
-      new Step(from - done, Step.NEW).addTo(steps);
+      new PatchInstruction(from - done, PatchInstruction.NEW).addTo(steps);
       done = Math.min(to, end);
-      new Step(done - from, from + shift).addTo(steps);
+      new PatchInstruction(done - from, from + shift).addTo(steps);
     }
-    new Step(end - done, Step.NEW).addTo(steps);
+    new PatchInstruction(end - done, PatchInstruction.NEW).addTo(steps);
   }
 
   /**
@@ -163,7 +169,7 @@ final class PageMatcher {
    */
   private boolean isOldPage(int offset, long shift) throws FailureException {
     long fingerprint = older.pages().fingerprint(plain, length, offset);
-    return fingerprint != Pages.NONE
-        && search.fingerprint(Math.floorDiv(offset + shift, Pages.BYTES)) == fingerprint;
+    return fingerprint != PageHasher.NONE
+        && search.fingerprint(Math.floorDiv(offset + shift, PageHasher.BYTES)) == fingerprint;
   }
 }

@@ -1,11 +1,12 @@
 package io.sealift.blocks.transfer;
 
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how fast the blocks of one job arrive, and decides whether to send a patch. A patch saves time if the link is slower than encoding and applying it. Safe for use by many threads.
+ * Measures how fast the blocks of one job arrive, and decides whether to send a patch. A patch
+ * saves time if the link is slower than encoding and applying it. Safe for use by many threads.
  */
 public final class LinkSpeed {
   /**
@@ -33,17 +34,17 @@ public final class LinkSpeed {
    * @param transfer the mode that the user chose
    * @param maxBytesPerSecond its rate limit, or {@link Long#MAX_VALUE}
    */
-  public Way way(Transfer transfer, long maxBytesPerSecond) {
-    if (transfer != Transfer.AUTO) {
-      return transfer == Transfer.COMPACT ? Way.PATCH : Way.UNCHANGED;
+  public SendMode sendMode(TransferMode transfer, long maxBytesPerSecond) {
+    if (transfer != TransferMode.AUTO) {
+      return transfer == TransferMode.COMPACT ? SendMode.PATCH : SendMode.UNCHANGED;
     }
     if (maxBytesPerSecond < FAST) {
-      return Way.PATCH;
+      return SendMode.PATCH;
     }
     return measured
         .filter(last -> last.isSlow() || System.nanoTime() - last.atNanos() < KEPT_NANOS)
-        .map(last -> last.isSlow() ? Way.PATCH : Way.UNCHANGED)
-        .orElse(Way.UNKNOWN);
+        .map(last -> last.isSlow() ? SendMode.PATCH : SendMode.UNCHANGED)
+        .orElse(SendMode.UNKNOWN);
   }
 
   void measured(boolean isSlow) {
@@ -69,7 +70,7 @@ public final class LinkSpeed {
   }
 
   /** How blocks cross a link. */
-  public enum Way {
+  public enum SendMode {
     /** Whole blocks, as the sender keeps them. */
     UNCHANGED,
     /** As the windows of a patch. */

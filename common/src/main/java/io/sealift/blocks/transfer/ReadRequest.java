@@ -1,7 +1,7 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
@@ -10,7 +10,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * reader needs to keep only the {@link DiskHashes}.
  *
  * @param number from 1. An agent accepts each number once, so no key is used twice
- * @param bitmap a {@link Blocks#bitmap} of up to {@link #MAX_BYTES}, or of one block
+ * @param bitmap a {@link BlockSet#bitmap} of up to {@link #MAX_BYTES}, or of one block
  */
 public record ReadRequest(String sessionId, long number, int segment, String bitmap) {
   /** Start of the paths at both ports. */
@@ -36,7 +36,10 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
   private static final Pattern PATH =
       Pattern.compile(PREFIX + "([a-z0-9-]{1,64})/(\\d{1,18})/(\\d{1,9})");
 
-  /** Reads a request from its path and its header {@code Sealift-Blocks}. Empty if the path has another form. */
+  /**
+   * Reads a request from its path and its header {@code Sealift-Blocks}. Empty if the path has
+   * another form.
+   */
   public static Optional<ReadRequest> parse(String path, String bitmap) {
     Matcher parts = PATH.matcher(path);
     return parts.matches()
@@ -67,12 +70,16 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
     return Hashes.hmacSha256(sessionKey, purpose, path(), bitmap);
   }
 
-  /** Sends the blocks of this disk. A damaged block fails after those before it were sent. 
- * @throws FailureException with {@code UNSUPPORTED} if the request names invalid blocks, too many, or blocks without data
- */
-  public void answer(Disk disk, SealedChannel channel, Transfer transfer, SegmentSender.Meter meter)
+  /**
+   * Sends the blocks of this disk. A damaged block fails after those before it were sent.
+   *
+   * @throws FailureException with {@code UNSUPPORTED} if the request names invalid blocks, too
+   *     many, or blocks without data
+   */
+  public void answer(
+      Disk disk, SealedChannel channel, TransferMode transfer, SegmentSender.Meter meter)
       throws FailureException {
-    Blocks blocks = blocks(disk.geometry());
+    BlockSet blocks = blocks(disk.geometry());
     BlockHashes hashes = disk.hashes(segment);
     if (!blocks.without(hashes.blocks().toBitSet()).isEmpty()) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the request names blocks without data");
@@ -83,12 +90,14 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
 
   /**
    * Receives the blocks in ascending order. Verifies each block before it is written.
- * @throws FailureException with {@code DIGEST_MISMATCH} at the first block that does not match, or with {@code TRANSFER_CORRUPT} if a message was altered
- * @throws RefusedByPeerException if the agent refuses the request
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} at the first block that does not match,
+   *     or with {@code TRANSFER_CORRUPT} if a message was altered
+   * @throws RefusedByPeerException if the agent refuses the request
    */
   public void receive(DiskHashes disk, SealedChannel channel, SegmentWriter writer)
       throws FailureException {
-    Blocks blocks = blocks(disk.geometry());
+    BlockSet blocks = blocks(disk.geometry());
     BlockHashes hashes = channel.receiveHashes(disk.geometry(), segment);
     disk.require(hashes);
     try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
@@ -101,12 +110,12 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
     }
   }
 
-  private Blocks blocks(SnapshotGeometry geometry) throws FailureException {
+  private BlockSet blocks(SnapshotGeometry geometry) throws FailureException {
     try {
       if (segment >= geometry.segmentCount()) {
         throw new MessageFormatException("the disk has no segment " + segment);
       }
-      Blocks blocks = Blocks.parse(geometry, segment, bitmap);
+      BlockSet blocks = BlockSet.parse(geometry, segment, bitmap);
       if (blocks.count() > 1 && blocks.bytes() > MAX_BYTES) {
         throw new MessageFormatException(
             "a request may name up to %d MiB".formatted(MAX_BYTES >> 20));

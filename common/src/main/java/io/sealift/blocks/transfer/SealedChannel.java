@@ -1,14 +1,14 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.patch.Survey;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.cipher.TransferCipher;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Carries the messages of one upload or one download, in both directions. Every message is encrypted and authenticated, including refusals.
+ * Carries the messages of one upload or one download, in both directions. Every message is
+ * encrypted and authenticated, including refusals.
  *
  * <p>A frame is the message's kind (1 byte), its length (4 bytes), its ciphertext and its tag. The
  * associated data is the first 5 bytes, and then the block's number (4 bytes, 0 for other kinds).
@@ -27,30 +28,44 @@ import java.util.function.LongConsumer;
 public final class SealedChannel implements AutoCloseable {
   private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
-  /** The limit for short messages: the size of the largest segment's hashes. Requests and refusals are shorter. */
+  /**
+   * The limit for short messages: the size of the largest segment's hashes. Requests and refusals
+   * are shorter.
+   */
   private static final int MAX_MESSAGE_BYTES = BlockHashes.MAX_BYTES;
 
-  /** The keep-alive interval. It is far below the minute after which a silent connection counts as broken. */
+  /**
+   * The keep-alive interval. It is far below the minute after which a silent connection counts as
+   * broken.
+   */
   private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** How long the other side may work between two messages. */
   private static final Duration MAX_WORK = Duration.ofMinutes(15);
 
   /** The bytes of a connection. Each call fails if the connection is broken or silent. */
-  public interface Wire {
-    /** Sends the buffer up to its position. The caller must not change the buffer until the next call has returned. 
- * @throws FailureException if the connection breaks or times out
- */
+  public interface ByteTransport {
+    /**
+     * Sends the buffer up to its position. The caller must not change the buffer until the next
+     * call has returned.
+     *
+     * @throws FailureException if the connection breaks or times out
+     */
     void write(ByteBuffer frame) throws FailureException;
 
-    /** Reads exactly {@code length} bytes. While it waits, it checks the signal, which may write to this connection. 
- * @throws FailureException if the connection ends or times out, or {@code waiting} throws it
- */
+    /**
+     * Reads exactly {@code length} bytes. While it waits, it checks the signal, which may write to
+     * this connection.
+     *
+     * @throws FailureException if the connection ends or times out, or {@code waiting} throws it
+     */
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
-    /** Whether a refusal may have arrived. Never waits. 
- * @throws FailureException if the connection is broken
- */
+    /**
+     * Whether a refusal may have arrived. Never waits.
+     *
+     * @throws FailureException if the connection is broken
+     */
     boolean hasInput() throws FailureException;
   }
 
@@ -64,7 +79,7 @@ public final class SealedChannel implements AutoCloseable {
     BLOCK(3),
     /** The receiver requests a patch for the blocks in a bitmap. The patch may omit some blocks. */
     WANT_UNITS(4),
-    /** A {@link Unit}. An empty message follows the last one. */
+    /** A {@link PatchWindow}. An empty message follows the last one. */
     UNIT(5),
     /** The receiver's last message: it has all blocks. */
     DONE(6),
@@ -72,7 +87,10 @@ public final class SealedChannel implements AutoCloseable {
     REFUSAL(7),
     /** The other side is still working. */
     WAIT(8),
-    /** A request of the {@link Survey}, which the sender completes before it sends a patch. */
+    /**
+     * A request of the {@link FingerprintExchange}, which the sender completes before it sends a
+     * patch.
+     */
     QUESTION(9),
     ANSWER(10),
     /** How many plain bytes of the segment the agent has written so far (8 bytes). */
@@ -91,7 +109,7 @@ public final class SealedChannel implements AutoCloseable {
   /** A frame that has arrived in {@link #arrived}, and is not opened yet. */
   private record Frame(Kind kind, int length, long nanos) {}
 
-  private final Wire wire;
+  private final ByteTransport wire;
   private final TransferCipher cipher;
   private final StopSignal stop;
   private final Duration maxWork;
@@ -105,11 +123,11 @@ public final class SealedChannel implements AutoCloseable {
   private byte[] sending = {};
 
   /** Closing the channel closes the cipher, but not the wire. */
-  public SealedChannel(Wire wire, TransferCipher cipher, StopSignal stop) {
+  public SealedChannel(ByteTransport wire, TransferCipher cipher, StopSignal stop) {
     this(wire, cipher, stop, MAX_WORK);
   }
 
-  SealedChannel(Wire wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
+  SealedChannel(ByteTransport wire, TransferCipher cipher, StopSignal stop, Duration maxWork) {
     this.maxWork = maxWork;
     this.wire = wire;
     this.cipher = cipher;
@@ -148,9 +166,11 @@ public final class SealedChannel implements AutoCloseable {
         .array();
   }
 
-  /** Ends the transfer with an HTTP status and a reason of one line. 
- * @throws FailureException if the connection breaks or times out
- */
+  /**
+   * Ends the transfer with an HTTP status and a reason of one line.
+   *
+   * @throws FailureException if the connection breaks or times out
+   */
   public void refuse(int status, String reason) throws FailureException {
     byte[] text = reason.getBytes(StandardCharsets.UTF_8);
     send(
@@ -158,14 +178,19 @@ public final class SealedChannel implements AutoCloseable {
         ByteBuffer.allocate(Short.BYTES + text.length).putShort((short) status).put(text).array());
   }
 
-  /** Tells the sender how many plain bytes of the segment an interruption would no longer lose. 
- * @throws FailureException if the connection breaks or times out
- */
+  /**
+   * Tells the sender how many plain bytes of the segment an interruption would no longer lose.
+   *
+   * @throws FailureException if the connection breaks or times out
+   */
   public void stored(long bytes) throws FailureException {
     send(Kind.STORED, ByteBuffer.allocate(Long.BYTES).putLong(bytes).array());
   }
 
-  /** Sets the listener for the progress that the peer reports with {@link #stored}. It is called while this side reads. */
+  /**
+   * Sets the listener for the progress that the peer reports with {@link #stored}. It is called
+   * while this side reads.
+   */
   public void onStored(LongConsumer listener) {
     storedListener = listener;
   }
@@ -201,7 +226,7 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   /** Receives this block, which has {@code length} plain bytes. */
-  LinkSpeed.Sample receiveBlock(int block, int length, SegmentSource.Arrivals arrivals)
+  LinkSpeed.Sample receiveBlock(int block, int length, SegmentSource.BlockConsumer arrivals)
       throws FailureException {
     Frame frame = next(length);
     if (frame.kind() != Kind.BLOCK || frame.length() > length) {
@@ -239,7 +264,10 @@ public final class SealedChannel implements AutoCloseable {
     return frame;
   }
 
-  /** Throws after the timeout, so that keep-alives or a trickle of bytes cannot block this side without a limit. */
+  /**
+   * Throws after the timeout, so that keep-alives or a trickle of bytes cannot block this side
+   * without a limit.
+   */
   private void requireProgress() throws FailureException {
     if (System.nanoTime() - awaitedNanos >= maxWork.toNanos()) {
       throw new FailureException(
@@ -259,7 +287,7 @@ public final class SealedChannel implements AutoCloseable {
           ? unexpected(frame.kind())
           : new RefusedByPeerException(
               message.getShort(),
-              ForeignText.of(StandardCharsets.UTF_8.decode(message).toString().strip()));
+              TextSanitizer.of(StandardCharsets.UTF_8.decode(message).toString().strip()));
     }
     if (frame.kind() == Kind.STORED && message.remaining() == Long.BYTES) {
       storedListener.accept(message.getLong());
@@ -284,7 +312,8 @@ public final class SealedChannel implements AutoCloseable {
     if (arrived.length < length + TransferCipher.TAG_LENGTH) {
       arrived = new byte[length + TransferCipher.TAG_LENGTH];
     }
-    // Send keep-alives during a long message: on a slow link it may take minutes, while its sender already waits for the response.
+    // Send keep-alives during a long message: on a slow link it may take minutes, while its sender
+    // already waits for the response.
     StopSignal waiting =
         kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? whileWorking() : stop;
     wire.read(

@@ -1,13 +1,13 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.LocalBlocks;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.patch.Unit;
-import io.sealift.blocks.patch.UnitApplier;
-import io.sealift.blocks.patch.UnitBuffers;
+import io.sealift.blocks.patch.PatchApplier;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.MessageFormatException;
@@ -41,12 +41,15 @@ public final class SegmentReceiver {
   private static final int MEASUREMENTS = 2;
 
   private final BlockHashes hashes;
-  private final Blocks blocks;
+  private final BlockSet blocks;
   private final SegmentWriter writer;
   private final CheckedBlock buffer;
   private final StopSignal stop;
 
-  /** The blocks that are written. The set has its own lock, so that other threads find their next blocks while one applies a patch window. */
+  /**
+   * The blocks that are written. The set has its own lock, so that other threads find their next
+   * blocks while one applies a patch window.
+   */
   private final BitSet written = new BitSet();
 
   /**
@@ -64,19 +67,23 @@ public final class SegmentReceiver {
   }
 
   /** The blocks that are not written yet. */
-  public Blocks missing() {
+  public BlockSet missing() {
     synchronized (written) {
       return blocks.without(written);
     }
   }
 
-  /** Writes those missing blocks that are available locally and match their hashes. 
- * @throws FailureException if the writer fails, the work is stopped, or the store or key service has an outage; a block that does not match is no failure
- */
+  /**
+   * Writes those missing blocks that are available locally and match their hashes.
+   *
+   * @throws FailureException if the writer fails, the work is stopped, or the store or key service
+   *     has an outage; a block that does not match is no failure
+   */
   public synchronized void take(LocalBlocks local) throws FailureException {
     for (int block : local.candidates(hashes).and(missing().toBitSet()).numbers()) {
       stop.check();
-      // Hash the block itself, and do not trust the stored hash. Other regions have the older version's data key, and may be able to write to its bucket.
+      // Hash the block itself, and do not trust the stored hash. Other regions have the older
+      // version's data key, and may be able to write to its bucket.
       if (buffer.tryLoad(hashes, block, into -> local.readFrame(blocks.segment(), block, into))) {
         write();
       }
@@ -86,13 +93,14 @@ public final class SegmentReceiver {
   /**
    * Returns whether the missing blocks should come as a patch.
    *
-   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the link 
- * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
- */
-  public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.Way way)
+   * @param way the mode so far. If it is {@code UNKNOWN}, some blocks are fetched to measure the
+   *     link
+   * @throws FailureException as {@link SegmentSource#fetch} does, while the link is measured
+   */
+  public boolean wantsPatch(SegmentSource source, LinkSpeed link, LinkSpeed.SendMode way)
       throws FailureException {
-    boolean isSlow = way != LinkSpeed.Way.UNCHANGED;
-    if (way == LinkSpeed.Way.UNKNOWN) {
+    boolean isSlow = way != LinkSpeed.SendMode.UNCHANGED;
+    if (way == LinkSpeed.SendMode.UNKNOWN) {
       for (int i = 0; i < MEASUREMENTS && isSlow; i++) {
         Optional<LinkSpeed.Sample> sample = measure(source);
         if (sample.isEmpty()) {
@@ -124,12 +132,14 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Writes the missing blocks of a patch window, as far as they match. Returns whether none of its blocks
-   * is missing now. 
- * @throws FailureException if the writer fails, the work is stopped, or the store or key service has an outage; a block that does not match is no failure
- */
-  public synchronized boolean apply(Unit unit, UnitApplier applier, UnitBuffers.Lender lender)
-      throws FailureException {
+   * Writes the missing blocks of a patch window, as far as they match. Returns whether none of its
+   * blocks is missing now.
+   *
+   * @throws FailureException if the writer fails, the work is stopped, or the store or key service
+   *     has an outage; a block that does not match is no failure
+   */
+  public synchronized boolean apply(
+      PatchWindow unit, PatchApplier applier, PatchBuffers.Lender lender) throws FailureException {
     lender.lend(
         buffers -> {
           try {
@@ -144,8 +154,8 @@ public final class SegmentReceiver {
     return missing().and(unit.blocks().toBitSet()).isEmpty();
   }
 
-  private void writeMatching(Blocks part, byte[] all) throws FailureException {
-    Blocks wanted = missing();
+  private void writeMatching(BlockSet part, byte[] all) throws FailureException {
+    BlockSet wanted = missing();
     int start = 0;
     for (int block : part.numbers()) {
       stop.check();
@@ -165,15 +175,20 @@ public final class SegmentReceiver {
     }
   }
 
-  /** Fetches and writes whole blocks. No other thread may fetch the same blocks.
- * @throws FailureException with {@code DIGEST_MISMATCH} if a block does not match its hash, or with the code of the source's or writer's failure */
-  public void fetch(Blocks part, SegmentSource source) throws FailureException {
+  /**
+   * Fetches and writes whole blocks. No other thread may fetch the same blocks.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if a block does not match its hash, or
+   *     with the code of the source's or writer's failure
+   */
+  public void fetch(BlockSet part, SegmentSource source) throws FailureException {
     if (!part.isEmpty()) {
       var unused = source.fetch(part, this::accept);
     }
   }
 
-  private synchronized void accept(int block, CheckedBlock.Frame frame) throws FailureException {
+  private synchronized void accept(int block, CheckedBlock.FrameReader frame)
+      throws FailureException {
     buffer.load(hashes, block, frame);
     write();
   }

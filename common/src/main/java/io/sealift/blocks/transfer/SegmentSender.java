@@ -1,43 +1,44 @@
 package io.sealift.blocks.transfer;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.transfer.SealedChannel.Kind;
 import io.sealift.blocks.transfer.SealedChannel.Message;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Answers the requests of a {@link ChannelSource} from a disk. Confined to one thread.
+ * Answers the requests of a {@link ChannelSegmentSource} from a disk. Confined to one thread.
  *
  * @param hashes of the blocks of the segment that hold data. There is at least one
  * @param patch present if this sender makes windows
  */
-public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch> patch) {
+public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatchSender> patch) {
   /** The most reads of one block that a receiver may cause: for a patch window, and whole. */
   private static final int MAX_READS = 2;
 
   /** Counts the bytes that a sender has put on the link, or has asked for. */
   @FunctionalInterface
   public interface Meter {
-    void crossed(long bytes);
+    void transferred(long bytes);
   }
 
   /**
    * Sends the segment: names its blocks, and answers until the receiver has all of them. Returns
    * the receiver's last message.
    *
-   * @param transfer unless it allows compression, there are no patch windows, and blocks that are stored
-   *     compressed cross in full 
- * @throws RefusedByPeerException if the receiver refuses the transfer
- * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or with {@code TRANSFER_CORRUPT} if a message was altered
- */
-  public byte[] serve(SealedChannel channel, Transfer transfer, Meter meter)
+   * @param transfer unless it allows compression, there are no patch windows, and blocks that are
+   *     stored compressed cross in full
+   * @throws RefusedByPeerException if the receiver refuses the transfer
+   * @throws FailureException with {@code UNSUPPORTED} if the receiver violates the protocol, or
+   *     with {@code TRANSFER_CORRUPT} if a message was altered
+   */
+  public byte[] serve(SealedChannel channel, TransferMode transfer, Meter meter)
       throws FailureException {
     channel.send(Kind.BLOCK_LIST, hashes.encode());
     try {
@@ -51,7 +52,7 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch>
         if (!wantsUnits && next.kind() != Kind.WANT_BLOCKS) {
           throw SealedChannel.unexpected(next.kind());
         }
-        Blocks wanted = wanted(next.bytes());
+        BlockSet wanted = wanted(next.bytes());
         read += wanted.count();
         if (read > (long) MAX_READS * hashes.blocks().count()) {
           throw new MessageFormatException("the receiver asks for the same blocks again and again");
@@ -67,10 +68,10 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch>
     }
   }
 
-  private Blocks wanted(byte[] bitmap) throws MessageFormatException {
-    Blocks data = hashes.blocks();
-    Blocks blocks =
-        Blocks.parse(
+  private BlockSet wanted(byte[] bitmap) throws MessageFormatException {
+    BlockSet data = hashes.blocks();
+    BlockSet blocks =
+        BlockSet.parse(
             data.geometry(), data.segment(), new String(bitmap, StandardCharsets.US_ASCII));
     if (!blocks.without(data.toBitSet()).isEmpty()) {
       throw new MessageFormatException("the request names blocks without data");
@@ -79,7 +80,7 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch>
   }
 
   static void sendBlocks(
-      Disk disk, Blocks blocks, SealedChannel channel, Transfer transfer, Meter meter)
+      Disk disk, BlockSet blocks, SealedChannel channel, TransferMode transfer, Meter meter)
       throws FailureException {
     byte[] frame = new byte[disk.geometry().blockSizeBytes()];
     try {
@@ -90,7 +91,7 @@ public record SegmentSender(Disk disk, BlockHashes hashes, Optional<UploadPatch>
                 ? disk.readFrame(blocks.segment(), block, frame)
                 : disk.read(blocks.segment(), block, frame);
         channel.sendBlock(block, frame, length);
-        meter.crossed(length);
+        meter.transferred(length);
       }
     } finally {
       Arrays.fill(frame, (byte) 0);

@@ -1,6 +1,6 @@
 package io.sealift.blocks.transfer;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.model.FailureException;
 
@@ -11,17 +11,23 @@ import io.sealift.model.FailureException;
 @FunctionalInterface
 public interface SegmentSource {
 
-  /** Fetches one or more whole blocks in their stored form. Returns how fast they have arrived. 
- * @throws FailureException if the connection fails, the sender refuses, or {@code arrivals} rejects a block
- */
-  LinkSpeed.Sample fetch(Blocks blocks, Arrivals arrivals) throws FailureException;
+  /**
+   * Fetches one or more whole blocks in their stored form. Returns how fast they have arrived.
+   *
+   * @throws FailureException if the connection fails, the sender refuses, or {@code arrivals}
+   *     rejects a block
+   */
+  LinkSpeed.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException;
 
   /** Takes blocks that have arrived. */
   @FunctionalInterface
-  interface Arrivals {
-    /** Opens, checks and stores a block. If that fails, nothing is stored. 
- * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash, or with the code of the failed read or write
- */
-    void accept(int block, CheckedBlock.Frame frame) throws FailureException;
+  interface BlockConsumer {
+    /**
+     * Opens, checks and stores a block. If that fails, nothing is stored.
+     *
+     * @throws FailureException with {@code DIGEST_MISMATCH} if the block does not match its hash,
+     *     or with the code of the failed read or write
+     */
+    void accept(int block, CheckedBlock.FrameReader frame) throws FailureException;
   }
 }

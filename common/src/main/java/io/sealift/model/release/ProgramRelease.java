@@ -18,7 +18,10 @@ public record ProgramRelease(ReleaseNumber version, LocalDate date) {
 
   private static final int SUPPORTED_MONTHS = 12;
 
-  /** Whether this release is more than twelve months older than the head office's. Only the release dates count, not the clock. */
+  /**
+   * Whether this release is more than twelve months older than the head office's. Only the release
+   * dates count, not the clock.
+   */
   public boolean isTooOldFor(ProgramRelease headOffice) {
     return date.isBefore(headOffice.date.minusMonths(SUPPORTED_MONTHS));
   }

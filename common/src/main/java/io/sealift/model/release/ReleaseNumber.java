@@ -26,7 +26,10 @@ public record ReleaseNumber(@JsonValue String text) {
     return FORM.matcher(text).matches() ? Optional.of(new ReleaseNumber(text)) : Optional.empty();
   }
 
-  /** Compares the numbers and ignores suffixes, because a release candidate uses the formats of its release. */
+  /**
+   * Compares the numbers and ignores suffixes, because a release candidate uses the formats of its
+   * release.
+   */
   public boolean isNewerThan(ReleaseNumber other) {
     return Arrays.compare(numbers(), other.numbers()) > 0;
   }

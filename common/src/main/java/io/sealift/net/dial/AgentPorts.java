@@ -31,10 +31,10 @@ public record AgentPorts(Endpoint first, Optional<OtherAddresses> others) {
    * @param proved the route of a TLS connection to the control port
    * @param announced the block port at the agent's first address
    */
-  public Dialer block(Way proved, int announced) {
+  public Dialer block(DialRoute proved, int announced) {
     if (proved.endpoint().equals(first)) {
-return proved.toPort(announced);
-}
-return proved.toPort(others.flatMap(OtherAddresses::blockPort).orElse(announced));
+      return proved.toPort(announced);
+    }
+    return proved.toPort(others.flatMap(OtherAddresses::blockPort).orElse(announced));
   }
 }

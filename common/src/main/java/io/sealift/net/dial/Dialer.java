@@ -18,17 +18,20 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Opens connections to one server, on the first of its routes that works. If all fail, the failure is
- * that of the server's first address, which the user knows. Safe for use by many threads.
+ * Opens connections to one server, on the first of its routes that works. If all fail, the failure
+ * is that of the server's first address, which the user knows. Safe for use by many threads.
  *
  * <p>A private address leads to another machine in each network. So a server with several endpoints
- * must be opened with TLS, and its ports without TLS with {@link Way#toPort}.
+ * must be opened with TLS, and its ports without TLS with {@link DialRoute#toPort}.
  */
-public record Dialer(List<Way> ways) {
+public record Dialer(List<DialRoute> ways) {
   private static final int MAX_REMEMBERED = 1024;
 
-  /** The last route that worked for each server. It is tried first, so a process waits only once for a dead address. */
-  private static final Map<Dialer, Way> WINNERS = new ConcurrentHashMap<>();
+  /**
+   * The last route that worked for each server. It is tried first, so a process waits only once for
+   * a dead address.
+   */
+  private static final Map<Dialer, DialRoute> WINNERS = new ConcurrentHashMap<>();
 
   public Dialer {
     ways = ways.stream().distinct().toList();
@@ -41,38 +44,49 @@ public record Dialer(List<Way> ways) {
 
   /** Dials all endpoints of one server, without a proxy. */
   public static Dialer of(List<Endpoint> endpoints) {
-    return new Dialer(endpoints.stream().map(each -> Way.of(each, Optional.empty())).toList());
+    return new Dialer(
+        endpoints.stream().map(each -> DialRoute.of(each, Optional.empty())).toList());
   }
 
   /**
    * Dials a web server: only through the proxy, if the URL needs one. Plain HTTP has no tunnel, so
-   * its connections end at the proxy. 
- * @throws IOException if the proxy setting is malformed
- */
+   * its connections end at the proxy.
+   *
+   * @throws IOException if the proxy setting is malformed
+   */
   public static Dialer of(URI url, Proxies proxies) throws IOException {
     Optional<HttpProxy> proxy = proxies.proxyFor(url);
     return proxy.isPresent() && !url.getScheme().equals("https")
         ? of(proxy.get().endpoint())
-        : new Dialer(List.of(Way.of(Urls.server(url), proxy)));
+        : new Dialer(List.of(DialRoute.of(Urls.server(url), proxy)));
   }
 
-  /** Returns a dialer that also tries the proxy. The proxy comes last, because a host must reach its own site without it. */
+  /**
+   * Returns a dialer that also tries the proxy. The proxy comes last, because a host must reach its
+   * own site without it.
+   */
   public Dialer orThrough(Proxies proxies) {
-    List<Way> all = new ArrayList<>(ways);
+    List<DialRoute> all = new ArrayList<>(ways);
     try {
-      for (Way way : ways) {
-        all.add(Way.of(way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
+      for (DialRoute way : ways) {
+        all.add(
+            DialRoute.of(
+                way.endpoint(), proxies.proxyFor(URI.create("https://" + way.endpoint()))));
       }
     } catch (IOException malformed) {
-      // A malformed proxy setting must not block the local site. Requests to the head office report the mistake.
+      // A malformed proxy setting must not block the local site. Requests to the head office report
+      // the mistake.
       return this;
     }
     return new Dialer(all);
   }
 
-  /** Returns a dialer that also tries the loopback address, because many routers forward a port only from the outside. */
+  /**
+   * Returns a dialer that also tries the loopback address, because many routers forward a port only
+   * from the outside.
+   */
   public Dialer orThisMachine() {
-    Way own = Way.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
+    DialRoute own = DialRoute.of(new Endpoint("127.0.0.1", endpoint().port()), Optional.empty());
     return Loopback.isLoopback(endpoint().host())
         ? this
         : new Dialer(Stream.concat(ways.stream(), Stream.of(own)).toList());
@@ -84,50 +98,55 @@ public record Dialer(List<Way> ways) {
   }
 
   /** The route of this process's last connection. */
-  public Optional<Way> lastWay() {
+  public Optional<DialRoute> lastRoute() {
     return Optional.ofNullable(WINNERS.get(this));
   }
 
   /**
    * Connects without TLS. An interrupt ends the wait.
    *
-   * @param reach how long each address may take to accept 
- * @throws IOException if no route accepts the connection in time
- */
-  public Dialed open(Duration reach) throws IOException {
+   * @param reach how long each address may take to accept
+   * @throws IOException if no route accepts the connection in time
+   */
+  public DialedConnection open(Duration reach) throws IOException {
     return open(reach, () -> {});
   }
 
-  /** Connects without TLS, and gives up as soon as {@code wanted} throws. 
- * @throws IOException if the name does not resolve, or no address connects in time
- * @throws E if {@code wanted} cancels the attempt
- */
-  public <E extends Exception> Dialed open(Duration reach, Wanted<E> wanted) throws IOException, E {
+  /**
+   * Connects without TLS, and gives up as soon as {@code wanted} throws.
+   *
+   * @throws IOException if the name does not resolve, or no address connects in time
+   * @throws E if {@code wanted} cancels the attempt
+   */
+  public <E extends Exception> DialedConnection open(Duration reach, CancellationCheck<E> wanted)
+      throws IOException, E {
     return remember(
-        new AddressRace(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
+        new HappyEyeballs(this, reach, InetAddress::getAllByName, socket -> socket).run(wanted));
   }
 
   /**
    * Connects with TLS. An address counts only after its handshake, so another machine at one of
    * them gets no request, and hides no other address.
    *
-   * @param timeout for each read, also after the handshake 
- * @throws IOException if no route completes the handshake
- */
-  public Dialed openTls(SSLSocketFactory trust, Duration reach, Duration timeout)
+   * @param timeout for each read, also after the handshake
+   * @throws IOException if no route completes the handshake
+   */
+  public DialedConnection openTls(SSLSocketFactory trust, Duration reach, Duration timeout)
       throws IOException {
     return openTls(trust, reach, timeout, () -> {});
   }
 
-  /** Connects with TLS, and gives up as soon as {@code wanted} throws.
- * @throws IOException if no address connects and completes the handshake in time
- * @throws E if {@code wanted} cancels the attempt
- */
-  public <E extends Exception> Dialed openTls(
-      SSLSocketFactory trust, Duration reach, Duration timeout, Wanted<E> wanted)
+  /**
+   * Connects with TLS, and gives up as soon as {@code wanted} throws.
+   *
+   * @throws IOException if no address connects and completes the handshake in time
+   * @throws E if {@code wanted} cancels the attempt
+   */
+  public <E extends Exception> DialedConnection openTls(
+      SSLSocketFactory trust, Duration reach, Duration timeout, CancellationCheck<E> wanted)
       throws IOException, E {
     return remember(
-        new AddressRace(
+        new HappyEyeballs(
                 this, reach, InetAddress::getAllByName, socket -> secure(socket, trust, timeout))
             .run(wanted));
   }
@@ -143,7 +162,7 @@ public record Dialer(List<Way> ways) {
     return socket;
   }
 
-  private Dialed remember(Dialed winner) {
+  private DialedConnection remember(DialedConnection winner) {
     if (WINNERS.size() >= MAX_REMEMBERED) {
       WINNERS.clear();
     }
@@ -153,7 +172,7 @@ public record Dialer(List<Way> ways) {
 
   /** Throws if the connection is no longer wanted. It is asked at least ten times a second. */
   @FunctionalInterface
-  public interface Wanted<E extends Exception> {
+  public interface CancellationCheck<E extends Exception> {
     void check() throws E;
   }
 }

@@ -46,7 +46,10 @@ public record HttpProxy(Endpoint endpoint, Optional<String> authorization) {
     }
   }
 
-  /** Reads the proxy's response byte by byte, because the bytes after its headers belong to the tunnel. */
+  /**
+   * Reads the proxy's response byte by byte, because the bytes after its headers belong to the
+   * tunnel.
+   */
   private static int readStatus(InputStream answer) throws IOException {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\n\n", head.length() - 2) < 0

@@ -3,7 +3,7 @@ package io.sealift.net.dial;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,7 +20,7 @@ public enum PortKind {
   BLOCK,
   CONTROL;
 
-  /** Each HTTP port answers this path with its {@link #answer}, without credentials. */
+  /** Each HTTP port answers this path with its {@link #probeResponse}, without credentials. */
   public static final String CHECK_PATH = "/path-check";
 
   private static final String PADDING = ".".repeat(2_000);
@@ -28,21 +28,30 @@ public enum PortKind {
   private static final int MAX_ANSWER_BYTES = 16 << 10;
   private static final int MAX_SHOWN = 40;
 
-  /** Recognizes a web page or the response of another Sealift port. Reading stops there, because such a server may leave the connection open. */
+  /**
+   * Recognizes a web page or the response of another Sealift port. Reading stops there, because
+   * such a server may leave the connection open.
+   */
   private static final Pattern END = Pattern.compile("(?i)<html|<!doctype|\\nSealift \\w+\\n");
 
   private static final short METADATA = 3;
   private static final short METADATA_VERSION = 12;
   private static final int CORRELATION = 0x5ea11f7;
 
-  /** The number of unknown topic ids in a large Kafka probe. Each takes 18 bytes of the request, and 26 of the response. */
+  /**
+   * The number of unknown topic ids in a large Kafka probe. Each takes 18 bytes of the request, and
+   * 26 of the response.
+   */
   private static final int UNKNOWN_TOPICS = 110;
 
-  public String answer() {
+  public String probeResponse() {
     return PADDING + "\nSealift " + name() + "\n";
   }
 
-  /** Sends one probe. Empty if the expected server responds, or else the evidence that another program did. */
+  /**
+   * Sends one probe. Empty if the expected server responds, or else the evidence that another
+   * program did.
+   */
   Optional<String> ask(Socket socket, Endpoint server, boolean isLarge) throws IOException {
     return this == KAFKA ? askKafka(socket, isLarge) : askHttp(socket, server, isLarge);
   }
@@ -58,7 +67,7 @@ public enum PortKind {
     byte[] buffer = new byte[MAX_ANSWER_BYTES];
     for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
       text.append(new String(buffer, 0, count, ISO_8859_1));
-      if (text.indexOf(answer().substring(PADDING.length())) >= 0) {
+      if (text.indexOf(probeResponse().substring(PADDING.length())) >= 0) {
         return Optional.empty();
       }
       String start = text.substring(0, Math.min(text.length(), HTTP_OK.length()));
@@ -99,6 +108,6 @@ public enum PortKind {
   /** Quotes the start of an untrusted text, for a message. */
   static String shown(String text) {
     String line = text.lines().findFirst().orElse("");
-    return Quotation.value(line.substring(0, Math.min(line.length(), MAX_SHOWN)));
+    return UntrustedText.value(line.substring(0, Math.min(line.length(), MAX_SHOWN)));
   }
 }

@@ -33,9 +33,11 @@ public final class Proxies {
     this.environment = Map.copyOf(environment);
   }
 
-  /** For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection. 
- * @throws IOException if the proxy variable is malformed
- */
+  /**
+   * For messages: {@code " through the proxy HOST:PORT"}, or nothing for a direct connection.
+   *
+   * @throws IOException if the proxy variable is malformed
+   */
   public String route(URI target) throws IOException {
     return proxyFor(target).map(proxy -> " through the proxy " + proxy).orElse("");
   }
@@ -90,7 +92,10 @@ public final class Proxies {
                         : ("." + host).endsWith("." + entry)));
   }
 
-  /** Whether the host's address is in the network, which is an IP address or a CIDR range such as {@code 10.0.0.0/8}. No name is looked up. */
+  /**
+   * Whether the host's address is in the network, which is an IP address or a CIDR range such as
+   * {@code 10.0.0.0/8}. No name is looked up.
+   */
   private static boolean isInNetwork(String host, String network) {
     String[] parts = network.split("/", 2);
     if (!parts[0].matches(IP_ADDRESS) || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {

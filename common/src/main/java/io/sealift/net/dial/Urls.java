@@ -17,8 +17,11 @@ public final class Urls {
     return url.getPort() < 0 ? standardPort(url) : url.getPort();
   }
 
-  /** Returns the host and port of a URL.
- * @throws UnknownHostException if the URL has no valid host and port */
+  /**
+   * Returns the host and port of a URL.
+   *
+   * @throws UnknownHostException if the URL has no valid host and port
+   */
   public static Endpoint server(URI url) throws UnknownHostException {
     try {
       return new Endpoint(Objects.toString(url.getHost(), ""), port(url));

@@ -6,7 +6,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class BlockConnection implements AutoCloseable {
   private boolean chunked;
   private boolean inChunk;
 
-  private BlockConnection(Dialed dialed, Duration progress) throws IOException {
+  private BlockConnection(DialedConnection dialed, Duration progress) throws IOException {
     this.endpoint = dialed.way().endpoint();
     this.progress = progress;
     this.channel = dialed.channel();
@@ -80,18 +80,23 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-/** Connects to a block port.
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
- */
+  /**
+   * Connects to a block port.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
+   */
   public static BlockConnection open(Endpoint endpoint, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     return open(Dialer.of(endpoint), timeouts, stop);
   }
 
-/** Connects to a block port.
- * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code Connects to a block port through its dialer.
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
- */
+  /**
+   * Connects to a block port.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code
+   *     Connects to a block port through its dialer.
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
+   */
   public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
       throws FailureException {
     try {
@@ -136,18 +141,21 @@ public final class BlockConnection implements AutoCloseable {
     return String.join(LINE_END, lines) + LINE_END + LINE_END;
   }
 
-  /** Sends one or more {@linkplain #head heads} of requests. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
- */
+  /**
+   * Sends one or more {@linkplain #head heads} of requests.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+   */
   public void send(String heads, StopSignal stop) throws FailureException {
     answered = false;
     write(stop, ascii(heads));
   }
 
   /**
-   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
- */
+   * Sends all remaining bytes as one chunk of the request's body. An empty buffer ends the body.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} on a disconnect or a timeout
+   */
   public void sendChunk(ByteBuffer bytes, StopSignal stop) throws FailureException {
     ByteBuffer size = ascii(Integer.toHexString(bytes.remaining()) + LINE_END);
     while (bytes.remaining() > MAX_WRITE_BYTES) {
@@ -172,7 +180,8 @@ public final class BlockConnection implements AutoCloseable {
           since = System.nanoTime();
           continue;
         }
-        // Incoming bytes extend the timeout: a rate-limited peer may read nothing for minutes, but still sends keep-alives.
+        // Incoming bytes extend the timeout: a rate-limited peer may read nothing for minutes, but
+        // still sends keep-alives.
         int now = channel.socket().getInputStream().available();
         if (now > unread && signsOfLife++ < MAX_SIGNS_OF_LIFE) {
           unread = now;
@@ -186,9 +195,11 @@ public final class BlockConnection implements AutoCloseable {
     }
   }
 
-  /** Reads the head of the next response. The body of the one before must have been read. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
- */
+  /**
+   * Reads the head of the next response. The body of the one before must have been read.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if no valid head arrives in time
+   */
   public ResponseHead readHead(StopSignal stop) throws FailureException {
     // One deadline for the whole head, so that a trickle of bytes cannot hold the caller.
     long since = System.nanoTime();
@@ -204,7 +215,10 @@ public final class BlockConnection implements AutoCloseable {
     return head.get();
   }
 
-  /** Fills the buffer from the response's body. @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends early or stalls */
+  /**
+   * Fills the buffer from the response's body. @throws FailureException with {@code
+   * SOURCE_UNREACHABLE} if the body ends early or stalls
+   */
   public void readFully(ByteBuffer target, StopSignal stop) throws FailureException {
     int limit = target.limit();
     try {
@@ -233,9 +247,11 @@ public final class BlockConnection implements AutoCloseable {
     arrived.position(arrived.position() + count);
   }
 
-  /** Reads the end of a chunked body, so that the connection can carry another request. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body does not end here
- */
+  /**
+   * Reads the end of a chunked body, so that the connection can carry another request.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body does not end here
+   */
   public void endChunks(StopSignal stop) throws FailureException {
     if (bodyBytes > 0
         || !inChunk
@@ -288,9 +304,11 @@ public final class BlockConnection implements AutoCloseable {
     return arrived.hasRemaining();
   }
 
-  /** Whether unread bytes have arrived, or the connection has ended. Never waits. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if the connection is broken
- */
+  /**
+   * Whether unread bytes have arrived, or the connection has ended. Never waits.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the connection is broken
+   */
   public boolean hasInput() throws FailureException {
     // The line end after a chunk is no sign of another chunk.
     int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;

@@ -33,7 +33,7 @@ public record ByteRange(long first, long end) {
   }
 
   /** Merges adjacent ranges of an ascending list. */
-  public static List<ByteRange> joined(List<ByteRange> ranges) {
+  public static List<ByteRange> coalesce(List<ByteRange> ranges) {
     List<ByteRange> joined = new ArrayList<>();
     for (ByteRange range : ranges) {
       boolean follows = !joined.isEmpty() && joined.get(joined.size() - 1).end == range.first;

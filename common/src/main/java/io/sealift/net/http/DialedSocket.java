@@ -1,6 +1,6 @@
 package io.sealift.net.http;
 
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import java.io.EOFException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -20,13 +20,13 @@ final class DialedSocket extends Socket {
   /** OkHttp buffers the size line of a chunk without a limit, so a server could fill the memory. */
   private static final int MAX_FRAMING_BYTES = 256 << 10;
 
-  final Dialed dialed;
+  final DialedConnection dialed;
   private int requests;
   private long framingBytes;
   private boolean hasResponse;
   private boolean hasEnded;
 
-  DialedSocket(Dialed dialed) throws SocketException {
+  DialedSocket(DialedConnection dialed) throws SocketException {
     super((SocketImpl) null);
     this.dialed = dialed;
   }

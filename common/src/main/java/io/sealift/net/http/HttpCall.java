@@ -3,7 +3,7 @@ package io.sealift.net.http;
 import static java.util.Objects.requireNonNull;
 
 import io.sealift.model.release.ReleaseHeader;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.HttpProxy;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.http.OkHttpSockets.Blocking;
@@ -90,11 +90,12 @@ public final class HttpCall implements AutoCloseable {
    * @throws NoResponseException if the server closes the connection without a response
    * @throws IOException if the dialer fails, or the response is late, malformed, cut or too long
    */
-  public HttpAnswer send(byte[] body, int maxAnswerBytes) throws IOException, InterruptedException {
+  public BufferedResponse send(byte[] body, int maxAnswerBytes)
+      throws IOException, InterruptedException {
     try {
       execute(request(body).build());
       byte[] answer = within(timeout.multipliedBy(MAX_ROUNDS), () -> readAll(maxAnswerBytes));
-      return new HttpAnswer(status(), answer, header(ReleaseHeader.NAME), header("Location"));
+      return new BufferedResponse(status(), answer, header(ReleaseHeader.NAME), header("Location"));
     } catch (IOException e) {
       throw unlessInterrupted(e);
     } finally {
@@ -106,9 +107,9 @@ public final class HttpCall implements AutoCloseable {
    * Runs {@link #send} on a new thread. The timeout limits only each read, so the caller needs its
    * own deadline. The request ends when the result is cancelled or times out.
    */
-  public CompletableFuture<HttpAnswer> fetch(byte[] body, int maxAnswerBytes) {
+  public CompletableFuture<BufferedResponse> fetch(byte[] body, int maxAnswerBytes) {
     hasDeadlines = false;
-    CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    CompletableFuture<BufferedResponse> answer = new CompletableFuture<>();
     var unused = answer.whenComplete((result, problem) -> abort());
     Runnable work =
         () -> {
@@ -140,7 +141,7 @@ public final class HttpCall implements AutoCloseable {
   }
 
   /** Tells how the server was reached, and which certificate it has shown. */
-  public Dialed connection() {
+  public DialedConnection connection() {
     return requireNonNull(socket).dialed;
   }
 
@@ -231,7 +232,7 @@ public final class HttpCall implements AutoCloseable {
     attempt.execute();
   }
 
-  private Dialed dial() throws IOException {
+  private DialedConnection dial() throws IOException {
     return target.trust().isPresent()
         ? target.dialer().openTls(target.trust().get(), reach, timeout, this::requireWanted)
         : target.dialer().open(reach, this::requireWanted);

@@ -3,7 +3,7 @@ package io.sealift.net.http;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.HttpProxy;
 import io.sealift.net.dial.Proxies;
-import io.sealift.security.tls.MachineTrust;
+import io.sealift.security.tls.SystemTrustStore;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -56,6 +56,7 @@ public record HttpTarget(
 
   /** Loaded at the first use, because that takes 70 ms. */
   private static final class SystemTrust {
-    static final SSLSocketFactory SOCKETS = MachineTrust.ofProcess().context().getSocketFactory();
+    static final SSLSocketFactory SOCKETS =
+        SystemTrustStore.ofProcess().context().getSocketFactory();
   }
 }

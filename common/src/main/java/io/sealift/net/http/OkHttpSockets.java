@@ -1,6 +1,6 @@
 package io.sealift.net.http;
 
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -54,14 +54,14 @@ final class OkHttpSockets extends SocketFactory {
     }
   }
 
-  private final Blocking<Dialed> dial;
+  private final Blocking<DialedConnection> dial;
 
-  private OkHttpSockets(Blocking<Dialed> dial) {
+  private OkHttpSockets(Blocking<DialedConnection> dial) {
     this.dial = dial;
   }
 
   /** Returns a client that runs {@code dial} if the target has no idle connection. */
-  static OkHttpClient.Builder client(HttpTarget target, Blocking<Dialed> dial) {
+  static OkHttpClient.Builder client(HttpTarget target, Blocking<DialedConnection> dial) {
     return SHARED
         .newBuilder()
         .dns(new PoolPartition(target.poolKey()))

@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentPorts;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class PinnedClients {
     SSLSocketFactory trust =
         clients.get(
             agent.certificateSha256(),
-            sha256 -> CertificateTrust.pinned(sha256, own).getSocketFactory());
+            sha256 -> LeafCertificateTrust.pinned(sha256, own).getSocketFactory());
     return new HttpCall(
         method,
         URI.create("https://" + agent.controlEndpoint() + path),

@@ -49,7 +49,7 @@ final class AccessRules {
   }
 
   /** Returns the rules of these producers, and those with which coordinators answer them. */
-  static Set<AclBinding> of(Producers producers) {
+  static Set<AclBinding> of(AccountProducers producers) {
     AccessRules access = new AccessRules();
     producers.users().forEach(access::producer);
     producers

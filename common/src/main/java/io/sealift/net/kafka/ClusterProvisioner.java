@@ -2,7 +2,7 @@ package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,9 +75,13 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Creates missing topics, quotas and rules for the producers of accounts. Takes no access away: {@link #revoke} does that.
- * @throws IOException if Kafka refuses or does not answer */
-  public void provision(Producers producers, short replicationFactor)
+  /**
+   * Creates missing topics, quotas and rules for the producers of accounts. Takes no access away:
+   * {@link #revoke} does that.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public void provision(AccountProducers producers, short replicationFactor)
       throws IOException, InterruptedException {
     if (producers.accounts().isEmpty()) {
       return;
@@ -131,9 +135,10 @@ public record ClusterProvisioner(KafkaSettings kafka) {
 
   /**
    * Deletes all rules and limits of these users, also for open connections. Returns the rules in
-   * words. 
- * @throws IOException if Kafka refuses or does not answer
- */
+   * words.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
   public List<String> revoke(Predicate<String> isRevoked) throws IOException, InterruptedException {
     List<AclBinding> rules = deleteRules(rule -> isRevoked.test(userOf(rule)));
     if (rules.isEmpty()) {
@@ -147,9 +152,11 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Returns the users that have the access of a region's agents. 
- * @throws IOException if Kafka refuses, does not answer, or has no authorizer
- */
+  /**
+   * Returns the users that have the access of a region's agents.
+   *
+   * @throws IOException if Kafka refuses, does not answer, or has no authorizer
+   */
   public List<String> agents() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
       return present(admin).stream()
@@ -170,7 +177,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
       List<AclBinding> rules = present(admin).stream().filter(isGone).toList();
-      AdminAnswers.value(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
+      AdminFutures.await(admin.deleteAcls(rules.stream().map(AclBinding::toFilter).toList()).all());
       awaitBrokers(RULES_CHANGED, () -> Collections.disjoint(present(admin), rules));
       return rules;
     } catch (KafkaException e) {
@@ -178,18 +185,20 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** Deletes the topics and share groups of removed regions. Returns the topics' names. 
- * @throws IOException if Kafka refuses or does not answer
- */
+  /**
+   * Deletes the topics and share groups of removed regions. Returns the topics' names.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
   public List<String> deleteTopics(Collection<RegionId> gone)
       throws IOException, InterruptedException {
     Set<String> topics = new TreeSet<>(topics(gone));
     topics.removeAll(topics(List.of()));
     try (Admin admin = Admin.create(kafka.admin())) {
-      topics.retainAll(AdminAnswers.value(admin.listTopics().names()));
+      topics.retainAll(AdminFutures.await(admin.listTopics().names()));
       for (var answer : admin.deleteTopics(topics).topicNameValues().values()) {
         try {
-          AdminAnswers.value(answer);
+          AdminFutures.await(answer);
         } catch (UnknownTopicOrPartitionException e) {
           // The client repeats a request that a busy broker has already carried out.
           LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
@@ -198,7 +207,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       removeGroups(admin, gone);
       awaitBrokers(
           "topics were deleted",
-          () -> Collections.disjoint(AdminAnswers.value(admin.listTopics().names()), topics));
+          () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));
       return List.copyOf(topics);
     } catch (KafkaException e) {
       throw new IOException("cannot remove %s from Kafka: %s".formatted(gone, e.getMessage()), e);
@@ -210,7 +219,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     List<String> groups = regions.stream().map(Topics::agentGroup).toList();
     for (var answer : admin.deleteShareGroups(groups).deletedGroups().values()) {
       try {
-        AdminAnswers.value(answer);
+        AdminFutures.await(answer);
       } catch (GroupIdNotFoundException
           | GroupNotEmptyException
           | UnknownTopicOrPartitionException e) {
@@ -229,13 +238,13 @@ public record ClusterProvisioner(KafkaSettings kafka) {
    */
   public List<String> deleteJournal() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(kafka.admin())) {
-      if (!AdminAnswers.value(admin.listTopics().names()).contains(Topics.JOURNAL)) {
+      if (!AdminFutures.await(admin.listTopics().names()).contains(Topics.JOURNAL)) {
         return List.of();
       }
-      AdminAnswers.value(admin.deleteTopics(List.of(Topics.JOURNAL)).all());
+      AdminFutures.await(admin.deleteTopics(List.of(Topics.JOURNAL)).all());
       awaitBrokers(
           "the journal was deleted",
-          () -> !AdminAnswers.value(admin.listTopics().names()).contains(Topics.JOURNAL));
+          () -> !AdminFutures.await(admin.listTopics().names()).contains(Topics.JOURNAL));
       return List.of(Topics.JOURNAL);
     } catch (KafkaException e) {
       throw new IOException("cannot delete the journal: " + e.getMessage(), e);
@@ -262,7 +271,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     // Coordinators also have the rules of regions that this call does not name.
     Set<AclBinding> ofAll =
         AccessRules.of(
-            AdminAnswers.value(admin.listTopics().names()).stream()
+            AdminFutures.await(admin.listTopics().names()).stream()
                 .filter(topic -> topic.startsWith(Topics.ALL_AGENTS))
                 .map(Topics::regionOf)
                 .toList(),
@@ -283,7 +292,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
       Admin admin, Set<AclBinding> wanted, Collection<AclBinding> present)
       throws InterruptedException, IOException {
     List<AclBinding> missing = wanted.stream().filter(rule -> !present.contains(rule)).toList();
-    AdminAnswers.value(admin.createAcls(missing).all());
+    AdminFutures.await(admin.createAcls(missing).all());
     awaitBrokers(RULES_CHANGED, () -> present(admin).containsAll(missing));
     return missing;
   }
@@ -291,7 +300,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
   private static Collection<AclBinding> present(Admin admin)
       throws InterruptedException, IOException {
     try {
-      return AdminAnswers.value(admin.describeAcls(AclBindingFilter.ANY).values());
+      return AdminFutures.await(admin.describeAcls(AclBindingFilter.ANY).values());
     } catch (SecurityDisabledException e) {
       throw new IOException(
           "cannot prepare Kafka: its brokers have no authorizer; set authorizer.class.name", e);
@@ -303,10 +312,11 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     boolean isTrue() throws InterruptedException, IOException;
   }
 
-  // Waits until the brokers know a change. The controller confirms it earlier, but the brokers enforce it.
+  // Waits until the brokers know a change. The controller confirms it earlier, but the brokers
+  // enforce it.
   private static void awaitBrokers(String change, Condition known)
       throws InterruptedException, IOException {
-    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+    RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
     while (!known.isTrue()) {
       if (retries.isOver()) {
         throw new IOException(

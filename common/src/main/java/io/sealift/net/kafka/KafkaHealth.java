@@ -1,7 +1,7 @@
 package io.sealift.net.kafka;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.sealift.net.dial.PathFault;
+import io.sealift.net.dial.NetworkPathFault;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.Duration;
 import java.util.Map;
@@ -21,7 +21,7 @@ public final class KafkaHealth {
   private static final String KAFKA = "Kafka";
   private final Map<String, Problem> problems = new TreeMap<>();
 
-  private Optional<PathFault> path = Optional.empty();
+  private Optional<NetworkPathFault> path = Optional.empty();
 
   private record Problem(String reason, long reportedAt, boolean lasts) {}
 
@@ -67,7 +67,7 @@ public final class KafkaHealth {
   }
 
   /** Takes the result of a check of the path, and logs each new fault. */
-  synchronized void pathHas(Optional<PathFault> fault) {
+  synchronized void pathHas(Optional<NetworkPathFault> fault) {
     if (fault.isPresent() && !fault.equals(path)) {
       LOGGER.atWarn().addKeyValue("reason", KAFKA + ": " + fault.get()).log("problem with Kafka");
     }

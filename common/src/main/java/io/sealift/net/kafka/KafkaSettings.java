@@ -5,7 +5,7 @@ import io.sealift.runtime.config.ConfigCheck;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.Loopback;
-import io.sealift.runtime.config.OpenKeys;
+import io.sealift.runtime.config.PassThroughKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,7 +39,8 @@ public final class KafkaSettings {
   public static final int MAX_RECORD_BYTES = 8 << 20;
 
   /** The prefix for an operator's client properties in the configuration. */
-  public static final OpenKeys CLIENT_KEYS = new OpenKeys("kafka.client.", KafkaSettings::problem);
+  public static final PassThroughKeys CLIENT_KEYS =
+      new PassThroughKeys("kafka.client.", KafkaSettings::problem);
 
   private static final int MAX_VALUE_CHARS = 8_192;
   private static final int MAX_PEM_CHARS = 256 << 10;
@@ -207,7 +208,9 @@ public final class KafkaSettings {
         values
             .find(servers)
             .filter(
-                named -> !isPrivate(named, values.open()) && !values.find(CLEAR_TEXT).orElse(false))
+                named ->
+                    !isPrivate(named, values.passThrough())
+                        && !values.find(CLEAR_TEXT).orElse(false))
             .map(
                 named ->
                     "%s: connections to %s need TLS: set %ssecurity.protocol = SSL, or %s = true"
@@ -227,9 +230,9 @@ public final class KafkaSettings {
   /** The PEM file with the clients' certificate and key, if they have one. */
   public Optional<Path> clientCertificate() {
     if (!"PEM".equalsIgnoreCase(extra.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG))) {
-return Optional.empty();
-}
-return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).map(Path::of);
+      return Optional.empty();
+    }
+    return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).map(Path::of);
   }
 
   public boolean hasTls() {
@@ -242,7 +245,8 @@ return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).m
   }
 
   /**
-   * Returns settings with long polling, which saves traffic on a site's metered link. New records still arrive at once.
+   * Returns settings with long polling, which saves traffic on a site's metered link. New records
+   * still arrive at once.
    */
   public KafkaSettings withLongFetches() {
     Map<String, String> properties = new HashMap<>(extra);
@@ -253,7 +257,8 @@ return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).m
     // Closes the connection that only found the brokers, because keeping it alive costs traffic.
     String idleMillis = Long.toString(waitMillis + 40_000);
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
-    // The poll interval has no effect without a group, but the client warns if it exceeds the idle time.
+    // The poll interval has no effect without a group, but the client warns if it exceeds the idle
+    // time.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, idleMillis);
     return new KafkaSettings(bootstrapServers, properties);
   }
@@ -341,7 +346,7 @@ return Optional.ofNullable(extra.get(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG)).m
       properties.put(
           SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
     }
-    if (KafkaRoute.hasDeadAddress(bootstrapServers)) {
+    if (KafkaReachability.hasDeadAddress(bootstrapServers)) {
       // Kafka tries the next address only after this time, and doubles it for each attempt. Its
       // default of 10 s outlasts our calls.
       properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);

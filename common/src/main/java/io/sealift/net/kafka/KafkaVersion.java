@@ -36,10 +36,10 @@ public final class KafkaVersion {
   }
 
   static void require(Admin admin) throws InterruptedException {
-    for (Node broker : AdminAnswers.value(admin.describeCluster().nodes())) {
+    for (Node broker : AdminFutures.await(admin.describeCluster().nodes())) {
       var answer = admin.describeFeatures(new DescribeFeaturesOptions().nodeId(broker.id()));
       @Nullable SupportedVersionRange levels =
-          AdminAnswers.value(answer.featureMetadata()).supportedFeatures().get("metadata.version");
+          AdminFutures.await(answer.featureMetadata()).supportedFeatures().get("metadata.version");
       if (levels == null || levels.maxVersion() < NEEDED_LEVEL) {
         throw new UnsupportedVersionException(
             "the broker at %s:%d is too old; upgrade it to Kafka %s or newer"

@@ -28,7 +28,10 @@ public final class Principals {
 
   private static final String BROKERS = "broker-";
 
-  /** A host name in every agent's certificate, so that monitoring can verify all agents by one name. It never resolves. */
+  /**
+   * A host name in every agent's certificate, so that monitoring can verify all agents by one name.
+   * It never resolves.
+   */
   private static final String ANY_AGENT_HOST = "agent.sealift.invalid";
 
   private Principals() {}
@@ -37,7 +40,10 @@ public final class Principals {
     return AGENTS + region;
   }
 
-  /** The principal of a region's agents. It includes the region's generation, so the certificates of a removed region stay useless if its name is used again. */
+  /**
+   * The principal of a region's agents. It includes the region's generation, so the certificates of
+   * a removed region stay useless if its name is used again.
+   */
   public static String agent(RegionId region, int generation) {
     return agent(region) + (generation == 1 ? "" : "." + generation);
   }

@@ -1,6 +1,6 @@
 package io.sealift.net.kafka;
 
-import io.sealift.security.tls.LibraryTrust;
+import io.sealift.security.tls.SystemTrustProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -26,8 +26,9 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(ReloadingSslEngines.class);
 
   static {
-    // Sets the default trust store, which is used for an external Kafka if the settings name no certificate authorities.
-    LibraryTrust.install();
+    // Sets the default trust store, which is used for an external Kafka if the settings name no
+    // certificate authorities.
+    SystemTrustProvider.install();
   }
 
   private Map<String, Object> settings = Map.of();

@@ -30,13 +30,13 @@ public final class ShareGroupLimits {
    */
   public static List<String> problems(Admin admin, int regions) throws InterruptedException {
     List<ConfigResource> brokers =
-        AdminAnswers.value(admin.describeCluster().nodes()).stream()
+        AdminFutures.await(admin.describeCluster().nodes()).stream()
             .map(node -> new ConfigResource(ConfigResource.Type.BROKER, node.idString()))
             .toList();
     Map<String, Map<String, String>> settings = new TreeMap<>();
     try {
-      AdminAnswers.value(admin.describeConfigs(brokers).all())
-          .forEach((broker, config) -> settings.put(broker.name(), AdminAnswers.settings(config)));
+      AdminFutures.await(admin.describeConfigs(brokers).all())
+          .forEach((broker, config) -> settings.put(broker.name(), AdminFutures.settings(config)));
     } catch (AuthorizationException e) {
       // "sealift init kafka" has already checked the limits, with an administrator's rights.
       return List.of();

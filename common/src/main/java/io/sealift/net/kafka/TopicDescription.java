@@ -22,7 +22,10 @@ record TopicDescription(String name, Map<String, String> config) {
   private static final Duration DECADES = Duration.ofDays(36_500);
   private static final String SMALL_SEGMENT = String.valueOf(16 << 20);
 
-  /** The size limit of topics that clients can fill. It is far more than a week's commands, or a month's events. */
+  /**
+   * The size limit of topics that clients can fill. It is far more than a week's commands, or a
+   * month's events.
+   */
   private static final long MOST_BYTES = 4L << 30;
 
   // With more partitions, these topics would lose the order of their records.
@@ -84,7 +87,7 @@ record TopicDescription(String name, Map<String, String> config) {
   private static TopicDescription compacted(String name) {
     return new TopicDescription(name, Map.of())
         .with(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT)
-        .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, Absence.TOMBSTONES.toMillis())
+        .with(TopicConfig.DELETE_RETENTION_MS_CONFIG, TombstoneExpiryGuard.TOMBSTONES.toMillis())
         .with(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, "60000")
         .with(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.2")
         .with(TopicConfig.SEGMENT_MS_CONFIG, Duration.ofHours(1).toMillis())

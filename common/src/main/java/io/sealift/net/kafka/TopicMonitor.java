@@ -1,7 +1,7 @@
 package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,12 +33,18 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** The number of intervals between checks while the agent rests: just under the five minutes after which the client closes an idle connection. */
+  /**
+   * The number of intervals between checks while the agent rests: just under the five minutes after
+   * which the client closes an idle connection.
+   */
   private static final int RESTING_INTERVALS = 140;
 
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
-  /** The number of intervals (five minutes) between path checks while Kafka responds. They are still needed, because this monitor's small requests may pass where larger ones stall. */
+  /**
+   * The number of intervals (five minutes) between path checks while Kafka responds. They are still
+   * needed, because this monitor's small requests may pass where larger ones stall.
+   */
   private static final int GOOD_PATH_INTERVALS = 20;
 
   private final KafkaHealth health;
@@ -47,11 +53,11 @@ public final class TopicMonitor implements AutoCloseable {
   private final Consumer<String> recreated;
   private final Map<String, Uuid> ids = new HashMap<>();
   private final Map<String, Long> underreplicated = new ConcurrentHashMap<>();
-  private final SteadyClient<Admin> admin;
-  private final Schedule repeating = new Schedule("topic-monitor");
+  private final ClockSafeClient<Admin> admin;
+  private final BackgroundScheduler repeating = new BackgroundScheduler("topic-monitor");
   private volatile BooleanSupplier isResting = () -> false;
   private int skipped;
-  private final Schedule pathChecks = new Schedule("kafka-path");
+  private final BackgroundScheduler pathChecks = new BackgroundScheduler("kafka-path");
   private int skippedPaths;
 
   private TopicMonitor(
@@ -62,7 +68,7 @@ public final class TopicMonitor implements AutoCloseable {
     this.health = health;
     this.wanted = wanted;
     this.recreated = recreated;
-    this.admin = SteadyClient.admin(settings.admin(TIMEOUT));
+    this.admin = ClockSafeClient.admin(settings.admin(TIMEOUT));
   }
 
   /**
@@ -97,7 +103,7 @@ public final class TopicMonitor implements AutoCloseable {
         || (!isResting.getAsBoolean() && ++skippedPaths >= GOOD_PATH_INTERVALS)) {
       skippedPaths = 0;
       try {
-        health.pathHas(KafkaPath.fault(settings));
+        health.pathHas(KafkaPathProbe.fault(settings));
       } catch (KafkaException | IllegalArgumentException e) {
         LOGGER.atDebug().setCause(e).log("the path to Kafka cannot be checked");
       }
@@ -128,7 +134,7 @@ public final class TopicMonitor implements AutoCloseable {
       String topic = answer.getKey();
       String part = "topic " + topic;
       try {
-        var found = AdminAnswers.value(answer.getValue());
+        var found = AdminFutures.await(answer.getValue());
         health.reachable();
         problem(topic, found.partitions().size(), found.authorizedOperations())
             .ifPresentOrElse(problem -> health.report(part, problem), () -> health.resolved(part));

@@ -2,7 +2,7 @@ package io.sealift.net.kafka;
 
 import io.sealift.model.RegionId;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -77,7 +77,7 @@ public final class TopicProvisioner {
 
   private static List<TopicDescription> missing(Admin admin, List<TopicDescription> topics)
       throws InterruptedException {
-    Set<String> present = AdminAnswers.value(admin.listTopics().names());
+    Set<String> present = AdminFutures.await(admin.listTopics().names());
     return topics.stream().filter(topic -> !present.contains(topic.name())).toList();
   }
 
@@ -93,7 +93,7 @@ public final class TopicProvisioner {
             .values();
     for (var result : results.entrySet()) {
       try {
-        AdminAnswers.value(result.getValue());
+        AdminFutures.await(result.getValue());
         created.add(result.getKey());
         LOGGER.atInfo().addKeyValue("topic", result.getKey()).log("topic created");
       } catch (TopicExistsException e) {
@@ -122,7 +122,7 @@ public final class TopicProvisioner {
     }
     for (var answer : answers.entrySet()) {
       try {
-        AdminAnswers.value(answer.getValue());
+        AdminFutures.await(answer.getValue());
       } catch (KafkaException e) {
         // For example, agents have joined already. They lose only some seconds.
         LOGGER
@@ -147,7 +147,7 @@ public final class TopicProvisioner {
       var description = descriptions.get(topic.name());
       if (config != null && description != null) {
         problems.addAll(
-            topic.problems(description.partitions().size(), AdminAnswers.settings(config)));
+            topic.problems(description.partitions().size(), AdminFutures.settings(config)));
       }
     }
     if (!problems.isEmpty()) {
@@ -157,10 +157,10 @@ public final class TopicProvisioner {
 
   // A broker may not know a topic yet that another broker has just created.
   private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
-    Retries retries = new Retries(Backoff.NEARBY, TIMEOUT);
+    RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
     while (true) {
       try {
-        return AdminAnswers.value(request.get());
+        return AdminFutures.await(request.get());
       } catch (RetriableException e) {
         if (retries.isOver()) {
           throw e;

@@ -56,7 +56,7 @@ public final class TopicReader implements AutoCloseable {
   private final Map<String, Object> consumerProperties;
   private final Supplier<List<String>> topics;
   private final Optional<Instant> since;
-  private final Optional<Absence> absence;
+  private final Optional<TombstoneExpiryGuard> absence;
   private final KafkaHealth health;
   private final String part;
   private final RecordHandler handler;
@@ -67,14 +67,14 @@ public final class TopicReader implements AutoCloseable {
   private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
   private final Map<TopicPartition, Long> positions = new HashMap<>();
   private volatile @Nullable RuntimeException failure;
-  private volatile @Nullable LoneConsumer reading;
+  private volatile @Nullable StandaloneConsumer reading;
   private volatile long progressedAtNanos = System.nanoTime();
 
   private TopicReader(
       KafkaSettings settings,
       Supplier<List<String>> topics,
       Optional<Instant> since,
-      Optional<Absence> absence,
+      Optional<TombstoneExpiryGuard> absence,
       KafkaHealth health,
       RecordHandler handler) {
     this.consumerProperties = settings.consumer();
@@ -122,7 +122,8 @@ public final class TopicReader implements AutoCloseable {
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
     Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
-    Optional<Absence> absence = Optional.of(new Absence(clock, System::nanoTime));
+    Optional<TombstoneExpiryGuard> absence =
+        Optional.of(new TombstoneExpiryGuard(clock, System::nanoTime));
     return started(new TopicReader(settings, journal, Optional.empty(), absence, health, handler));
   }
 
@@ -166,7 +167,7 @@ public final class TopicReader implements AutoCloseable {
   public void recreated(String topic) {
     if (topics.get().contains(topic)) {
       recreated.add(topic);
-      Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
+      Optional.ofNullable(reading).ifPresent(StandaloneConsumer::wakeup);
     }
   }
 
@@ -182,7 +183,7 @@ public final class TopicReader implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    Optional.ofNullable(reading).ifPresent(LoneConsumer::wakeup);
+    Optional.ofNullable(reading).ifPresent(StandaloneConsumer::wakeup);
     try {
       thread.join();
     } catch (InterruptedException e) {
@@ -207,7 +208,7 @@ public final class TopicReader implements AutoCloseable {
     while (!isClosing() && failure == null) {
       Map<TopicPartition, Long> before = Map.copyOf(positions);
       boolean unused = startsAgain(ConsumerRecords.empty());
-      try (LoneConsumer consumer = new LoneConsumer(consumerProperties)) {
+      try (StandaloneConsumer consumer = new StandaloneConsumer(consumerProperties)) {
         reading = consumer;
         read(consumer);
       } catch (WakeupException e) {
@@ -234,7 +235,8 @@ public final class TopicReader implements AutoCloseable {
   private void read(KafkaConsumer<String, byte[]> consumer) {
     List<String> names = topics.get();
     assign(consumer, names);
-    // Get the end offsets before the first fetch: a broker responds in order, and a fetch without new records takes seconds.
+    // Get the end offsets before the first fetch: a broker responds in order, and a fetch without
+    // new records takes seconds.
     Map<TopicPartition, Long> ends =
         caughtUp.isDone() ? Map.of() : consumer.endOffsets(positions.keySet());
     handler.readingFrom(ends);
@@ -318,7 +320,7 @@ public final class TopicReader implements AutoCloseable {
     positions.keySet().retainAll(partitions);
     List<TopicPartition> unread =
         partitions.stream().filter(p -> !positions.containsKey(p)).toList();
-    positions.putAll(FirstOffsets.of(consumer, unread, since));
+    positions.putAll(StartOffsets.of(consumer, unread, since));
     positions.forEach(consumer::seek);
   }
 

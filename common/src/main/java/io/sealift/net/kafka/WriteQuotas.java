@@ -22,8 +22,8 @@ final class WriteQuotas {
   private static final double PRODUCER = 1 << 20;
 
   /**
-   * The quota in bytes per second for an account's producer, and for all agents of a region together: an agent at rest writes
-   * about 0.5 KiB/s.
+   * The quota in bytes per second for an account's producer, and for all agents of a region
+   * together: an agent at rest writes about 0.5 KiB/s.
    */
   private static final double LIMITED = 128 << 10;
 
@@ -36,7 +36,7 @@ final class WriteQuotas {
    */
   static List<String> provision(Admin admin, Collection<String> users) throws InterruptedException {
     Map<ClientQuotaEntity, Map<String, Double>> present =
-        AdminAnswers.value(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
+        AdminFutures.await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
     Map<String, Double> limits = new TreeMap<>(Map.of(Principals.PRODUCER, PRODUCER));
     users.forEach(user -> limits.put(user, LIMITED));
     limits
@@ -58,7 +58,7 @@ final class WriteQuotas {
 
   private static void alter(Admin admin, Stream<ClientQuotaAlteration> limits)
       throws InterruptedException {
-    AdminAnswers.value(admin.alterClientQuotas(limits.toList()).all());
+    AdminFutures.await(admin.alterClientQuotas(limits.toList()).all());
   }
 
   private static ClientQuotaAlteration limit(String principal, @Nullable Double bytesPerSecond) {

@@ -10,7 +10,10 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * Closes an anonymous connection that sends requests faster than it reads the responses, because Vert.x keeps both in memory. A connection has two instances: one sees the raw bytes, because TLS messages can also demand responses, and one sees HTTP messages. Confined to its connection's event loop.
+ * Closes an anonymous connection that sends requests faster than it reads the responses, because
+ * Vert.x keeps both in memory. A connection has two instances: one sees the raw bytes, because TLS
+ * messages can also demand responses, and one sees HTTP messages. Confined to its connection's
+ * event loop.
  */
 final class BacklogLimit extends ChannelDuplexHandler {
   private static final int MAX_WAITING_REQUESTS = 64;
@@ -41,11 +44,12 @@ final class BacklogLimit extends ChannelDuplexHandler {
   }
 
   private static boolean cutIf(boolean isBehind, ChannelHandlerContext context) {
-    ConnectionGuard.Place place = ConnectionGuard.placeOf(context.channel());
+    ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(context.channel());
     if (isBehind && place.isAnonymous()) {
-      place.cut();
+      place.abort();
     }
-    // Drop all input once the connection is cut. The event loop closes it later, and would parse up to 1 MiB of requests until then.
+    // Drop all input once the connection is cut. The event loop closes it later, and would parse up
+    // to 1 MiB of requests until then.
     return place.isCut();
   }
 }

@@ -47,13 +47,22 @@ import org.jspecify.annotations.Nullable;
  * head and each body has its own deadline.
  */
 public final class ConnectionGuard {
-  /** The most anonymous connections on one port. Each can occupy about 256 KiB with a request or a response. */
+  /**
+   * The most anonymous connections on one port. Each can occupy about 256 KiB with a request or a
+   * response.
+   */
   static final int MAX_ANONYMOUS = 200;
 
-  /** The extra connections that a known address may have. An agent opens up to 32 connections at once. */
+  /**
+   * The extra connections that a known address may have. An agent opens up to 32 connections at
+   * once.
+   */
   static final int KNOWN_PLACES = 64;
 
-  /** While this many evicted connections are still closing, a flooding client is refused at once. Otherwise honest clients would wait behind it. */
+  /**
+   * While this many evicted connections are still closing, a flooding client is refused at once.
+   * Otherwise honest clients would wait behind it.
+   */
   static final int MAX_CLOSING = 16;
 
   /** New connections per second that a port accepts from one known address. */
@@ -61,7 +70,10 @@ public final class ConnectionGuard {
 
   static final int STRANGER_STARTS = 100;
 
-  /** New connections per second that a port accepts from one unknown address. That is enough for an agent's first contact. */
+  /**
+   * New connections per second that a port accepts from one unknown address. That is enough for an
+   * agent's first contact.
+   */
   private static final int ONE_STRANGERS_STARTS = 64;
 
   private static final int MAX_KNOWN = 10_000;
@@ -69,11 +81,15 @@ public final class ConnectionGuard {
   // A client with one IPv6 address usually controls all addresses that start with these bytes.
   private static final int IPV6_NETWORK_BYTES = 8;
 
-  /** How many idle timeouts may pass while the server works on a request. A hung request ends after them. */
+  /**
+   * How many idle timeouts may pass while the server works on a request. A hung request ends after
+   * them.
+   */
   private static final int WORK_IDLE_TIMES = 4;
 
   private static final Duration LINGER = Duration.ofSeconds(1);
-  private static final AttributeKey<Place> PLACE = AttributeKey.valueOf(Place.class.getName());
+  private static final AttributeKey<GuardedConnection> PLACE =
+      AttributeKey.valueOf(GuardedConnection.class.getName());
 
   /**
    * The limits of a process.
@@ -87,8 +103,8 @@ public final class ConnectionGuard {
   private final LoadingCache<Channel, HandshakeBudget> budgets;
 
   // The open connections, oldest first.
-  private final Set<Place> places = new LinkedHashSet<>();
-  private final Set<Place> closing = new HashSet<>();
+  private final Set<GuardedConnection> places = new LinkedHashSet<>();
+  private final Set<GuardedConnection> closing = new HashSet<>();
   private final Cache<String, Boolean> known =
       Caffeine.newBuilder().maximumSize(MAX_KNOWN).executor(Runnable::run).build();
 
@@ -103,12 +119,15 @@ public final class ConnectionGuard {
                 port -> new HandshakeBudget(KNOWN_STARTS, ONE_STRANGERS_STARTS, STRANGER_STARTS));
   }
 
-  /** Returns the guard's state of a request's connection. Needs the Vert.x of {@link WatchedTransport}. */
-  public static Place placeOf(HttpServerRequest request) {
-    return placeOf(((ConnectionBase) request.connection()).channel());
+  /**
+   * Returns the guard's state of a request's connection. Needs the Vert.x of {@link
+   * GuardedTransport}.
+   */
+  public static GuardedConnection connectionOf(HttpServerRequest request) {
+    return connectionOf(((ConnectionBase) request.connection()).channel());
   }
 
-  static Place placeOf(Channel channel) {
+  static GuardedConnection connectionOf(Channel channel) {
     return channel.attr(PLACE).get();
   }
 
@@ -127,7 +146,7 @@ public final class ConnectionGuard {
   private static final class IdleWhileWorking extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (!(event instanceof IdleStateEvent && placeOf(context.channel()).excusesSilence())) {
+      if (!(event instanceof IdleStateEvent && connectionOf(context.channel()).excusesSilence())) {
         context.fireUserEventTriggered(event);
       }
     }
@@ -138,12 +157,12 @@ public final class ConnectionGuard {
    * returns false.
    */
   synchronized boolean admit(Channel channel) {
-    Place place = new Place(channel);
+    GuardedConnection place = new GuardedConnection(channel);
     if (!spendStart(place)) {
       return false;
     }
     places.add(place);
-    List<Place> anonymous =
+    List<GuardedConnection> anonymous =
         places.stream()
             .filter(other -> other.isAnonymous && other.channel.parent() == channel.parent())
             .toList();
@@ -160,9 +179,10 @@ public final class ConnectionGuard {
     return true;
   }
 
-  private synchronized boolean spendStart(Place place) {
+  private synchronized boolean spendStart(GuardedConnection place) {
     Channel channel = place.channel;
-    // Local clients have no limit, because a reverse proxy on this machine may open a connection for each request.
+    // Local clients have no limit, because a reverse proxy on this machine may open a connection
+    // for each request.
     return addressOf(channel.remoteAddress()).equals(addressOf(channel.localAddress()))
         || budgets
             .get(channel.parent())
@@ -174,7 +194,7 @@ public final class ConnectionGuard {
   }
 
   /** Counts each client's connections, less the extra slots of a known address. */
-  private Map<String, Integer> demands(Collection<Place> rivals) {
+  private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
     Map<String, Integer> counts = new HashMap<>();
     rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
     counts.replaceAll(
@@ -182,29 +202,31 @@ public final class ConnectionGuard {
     return counts;
   }
 
-  private boolean makeRoom(Place newcomer, Collection<Place> rivals) {
+  private boolean makeRoom(GuardedConnection newcomer, Collection<GuardedConnection> rivals) {
     Map<String, Integer> demands = demands(rivals);
-    Comparator<Place> byDemand = Comparator.comparing(place -> demands.get(place.client));
+    Comparator<GuardedConnection> byDemand =
+        Comparator.comparing(place -> demands.get(place.client));
     // On a tie, max() returns the first connection, which is the oldest.
-    Place loser = Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
+    GuardedConnection loser =
+        Collections.max(rivals, byDemand.thenComparing(place -> place.isWaiting));
     if (loser == newcomer
         || (closing.size() >= MAX_CLOSING && byDemand.compare(newcomer, loser) == 0)) {
       return false;
     }
     places.remove(loser);
     closing.add(loser);
-    loser.cut();
+    loser.abort();
     return true;
   }
 
-  private synchronized void closed(Place place) {
+  private synchronized void closed(GuardedConnection place) {
     places.remove(place);
     closing.remove(place);
     place.stopDeadline();
   }
 
   /** One connection. Its server reports the steps of each request. */
-  public final class Place {
+  public final class GuardedConnection {
     private final Channel channel;
     private final String client;
     private volatile boolean isAnonymous = true;
@@ -214,7 +236,7 @@ public final class ConnectionGuard {
     private int idleTimesLeft;
     private @Nullable Future<?> deadline;
 
-    private Place(Channel channel) {
+    private GuardedConnection(Channel channel) {
       this.channel = channel;
       byte[] address = addressOf(channel.remoteAddress()).getAddress();
       this.client =
@@ -227,7 +249,7 @@ public final class ConnectionGuard {
       protected void initChannel(Channel same) {
         await(limits.head());
         channel.pipeline().addFirst(new BacklogLimit());
-        var unused = channel.closeFuture().addListener(done -> closed(Place.this));
+        var unused = channel.closeFuture().addListener(done -> closed(GuardedConnection.this));
       }
     }
 
@@ -259,20 +281,21 @@ public final class ConnectionGuard {
     }
 
     /** Ends the deadline, because the whole request has arrived. */
-    public void arrived() {
+    public void requestReceived() {
       isWaiting = false;
       stopDeadline();
     }
 
     /**
-     * Extends the idle timeout while the server works on a complete request. A client that lost its connection now could not know whether its request was carried out.
+     * Extends the idle timeout while the server works on a complete request. A client that lost its
+     * connection now could not know whether its request was carried out.
      */
     public void working() {
       idleTimesLeft = WORK_IDLE_TIMES;
     }
 
     /** The response begins. From now on, silence means that the client does not read. */
-    public void answering() {
+    public void responseStarted() {
       idleTimesLeft = 0;
     }
 
@@ -281,7 +304,7 @@ public final class ConnectionGuard {
     }
 
     /** Starts the deadline for the next request. */
-    public void answered() {
+    public void responseSent() {
       isWaiting = true;
       await(limits.idle().plus(limits.head()));
     }
@@ -292,7 +315,7 @@ public final class ConnectionGuard {
     }
 
     /** Closes at once. Vert.x would first wait until the client has read all that was written. */
-    public void cut() {
+    public void abort() {
       if (!isCut) {
         isCut = true;
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
@@ -303,8 +326,9 @@ public final class ConnectionGuard {
     private synchronized void await(Duration limit) {
       stopDeadline();
       if (channel.isOpen()) {
-        // Close an authenticated connection gracefully: on a slow link, its client may still be reading the last response.
-        Runnable end = isAnonymous ? this::cut : channel::close;
+        // Close an authenticated connection gracefully: on a slow link, its client may still be
+        // reading the last response.
+        Runnable end = isAnonymous ? this::abort : channel::close;
         deadline = channel.eventLoop().schedule(end, limit.toMillis(), TimeUnit.MILLISECONDS);
       }
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AuditEntry(
-    Who who,
+    Actor who,
     What what,
     List<UsedKey> keys,
     Outcome outcome,
@@ -44,7 +44,7 @@ public record AuditEntry(
    * @param address where the request came from
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  public record Who(
+  public record Actor(
       Optional<String> account,
       Optional<String> role,
       Optional<String> accessKeyId,
@@ -53,7 +53,8 @@ public record AuditEntry(
     private static final int SHOWN_CHARACTERS = 8;
 
     /**
-     * Returns a claimed access key id for the log. A longer text is cut, because a user may have sent the secret by mistake.
+     * Returns a claimed access key id for the log. A longer text is cut, because a user may have
+     * sent the secret by mistake.
      */
     public static String claim(String accessKeyId) {
       return accessKeyId.length() <= KEY_ID_CHARACTERS
@@ -62,8 +63,8 @@ public record AuditEntry(
     }
 
     /** Returns a client of which only the account is known. */
-    public static Who of(Optional<String> account) {
-      return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
+    public static Actor of(Optional<String> account) {
+      return new Actor(account, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 

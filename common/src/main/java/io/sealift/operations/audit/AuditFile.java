@@ -31,7 +31,8 @@ final class AuditFile implements AuditDestination {
   private final Path file;
   private final long sizeBytes;
   private final int kept;
-  // A stream instead of a FileChannel, because an interrupt would close a channel and lose the record.
+  // A stream instead of a FileChannel, because an interrupt would close a channel and lose the
+  // record.
   private @Nullable FileOutputStream output;
 
   private AuditFile(Path file, long sizeBytes, int kept) throws IOException {

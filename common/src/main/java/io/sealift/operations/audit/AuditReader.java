@@ -1,7 +1,7 @@
 package io.sealift.operations.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.operations.audit.RecordLines.Line;
+import io.sealift.operations.audit.ReverseAuditFileReader.Line;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,11 +70,11 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   public Found find(Question question) throws IOException {
     Search search = new Search(question);
     List<Path> files = AuditSettings.files(file);
-    try (RecordLines accepted = new RecordLines(files.get(0), kept);
-        RecordLines refused = new RecordLines(files.get(1), kept);
-        RecordLines surplus = new RecordLines(files.get(2), kept)) {
-      List<RecordLines> all = List.of(accepted, refused, surplus);
-      for (Optional<RecordLines> at = newest(all); at.isPresent(); at = newest(all)) {
+    try (ReverseAuditFileReader accepted = new ReverseAuditFileReader(files.get(0), kept);
+        ReverseAuditFileReader refused = new ReverseAuditFileReader(files.get(1), kept);
+        ReverseAuditFileReader surplus = new ReverseAuditFileReader(files.get(2), kept)) {
+      List<ReverseAuditFileReader> all = List.of(accepted, refused, surplus);
+      for (Optional<ReverseAuditFileReader> at = newest(all); at.isPresent(); at = newest(all)) {
         if (search.isFull()) {
           return new Found(search.found, Optional.ofNullable(search.last));
         }
@@ -86,7 +86,7 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
   }
 
   /** Returns the file with the newest next record. */
-  private static Optional<RecordLines> newest(List<RecordLines> files) {
+  private static Optional<ReverseAuditFileReader> newest(List<ReverseAuditFileReader> files) {
     return files.stream()
         .filter(file -> file.next().isPresent())
         .max(Comparator.comparing(file -> file.next().orElseThrow().time()));
@@ -122,9 +122,9 @@ public record AuditReader(Path file, int kept, int mostLookedAt) {
         return;
       }
       Optional<JsonNode> read = parsed(line.text());
-if (read.isPresent() && hasOutcome(read.get()) && ids.add(line.id())) {
-found.add(read.get());
-}
+      if (read.isPresent() && hasOutcome(read.get()) && ids.add(line.id())) {
+        found.add(read.get());
+      }
     }
 
     private boolean hasOutcome(JsonNode read) {
@@ -141,7 +141,7 @@ found.add(read.get());
   private static Optional<JsonNode> parsed(String line) {
     try {
       JsonNode node = StrictJson.mapper().readTree(line);
-return node.isObject() ? Optional.of(node) : Optional.empty();
+      return node.isObject() ? Optional.of(node) : Optional.empty();
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.model.IdSource;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the audit log of one process. Accepted actions go into one file and refused ones into
- * another, so that neither can push out the other. {@link RecordBudget} limits both for each
+ * another, so that neither can push out the other. {@link AuditRateLimiter} limits both for each
  * account. Accepted actions above the limit go into a third file. If a record cannot be written, it
  * goes into the log as an error, and the action continues. The reason is in {@code
  * docs/decisions/0007-audit-log.md}. Safe for use by many threads.
@@ -60,8 +60,8 @@ public final class AuditTrail implements AutoCloseable {
   private final Counter failures;
   private final IdSource ids;
   private final InstantSource clock;
-  private final RecordBudget budget = new RecordBudget();
-  private final Schedule timer = new Schedule("audit");
+  private final AuditRateLimiter budget = new AuditRateLimiter();
+  private final BackgroundScheduler timer = new BackgroundScheduler("audit");
 
   /** {@code recordedBy} is the coordinator or agent that writes the records. */
   public AuditTrail(

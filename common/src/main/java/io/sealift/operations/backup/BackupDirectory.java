@@ -26,9 +26,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A directory with the stored backups of one machine. A file's name has a running number and the time of its
- * arrival, so neither the sender nor a wrong clock decides the order. Thread-safe. Several
- * processes may share the directory; at worst, they store a backup twice.
+ * A directory with the stored backups of one machine. A file's name has a running number and the
+ * time of its arrival, so neither the sender nor a wrong clock decides the order. Thread-safe.
+ * Several processes may share the directory; at worst, they store a backup twice.
  */
 public final class BackupDirectory {
   private static final Pattern NAME =
@@ -43,14 +43,17 @@ public final class BackupDirectory {
    *
    * @param storedAt by the holder's clock, in whole seconds
    */
-  public record Stored(Path file, Instant storedAt, SealedBackup backup) {}
+  public record StoredBackup(Path file, Instant storedAt, SealedBackup backup) {}
 
   private record FileVersion(Path file, FileTime changedAt, long size) {}
 
   private final Path directory;
 
-  /** Caches the result of each file's signature check, because files may be large. A result expires when the file changes, or after a day. */
-  private volatile Map<FileVersion, Optional<Stored>> checked = Map.of();
+  /**
+   * Caches the result of each file's signature check, because files may be large. A result expires
+   * when the file changes, or after a day.
+   */
+  private volatile Map<FileVersion, Optional<StoredBackup>> checked = Map.of();
 
   private volatile Instant checkedSince = Instant.MIN;
 
@@ -72,8 +75,8 @@ public final class BackupDirectory {
   }
 
   /** Returns the intact backups, the newest first. */
-  public List<Stored> list() throws IOException {
-    Map<FileVersion, Optional<Stored>> present = new LinkedHashMap<>();
+  public List<StoredBackup> list() throws IOException {
+    Map<FileVersion, Optional<StoredBackup>> present = new LinkedHashMap<>();
     for (Path file : files()) {
       try {
         BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class);
@@ -88,10 +91,10 @@ public final class BackupDirectory {
     return present.values().stream().flatMap(Optional::stream).toList();
   }
 
-  private static Optional<Stored> check(Path file) {
+  private static Optional<StoredBackup> check(Path file) {
     try {
       return Optional.of(
-          new Stored(
+          new StoredBackup(
               file, Instant.parse(name(file).replaceFirst("$2:$3:$4")), SealedBackup.read(file)));
     } catch (IOException | DateTimeParseException e) {
       return Optional.empty();
@@ -102,7 +105,7 @@ public final class BackupDirectory {
    * Reads a small backup. Empty if it has been damaged since its check; then it is no longer
    * listed.
    */
-  public Optional<byte[]> read(Stored stored) {
+  public Optional<byte[]> read(StoredBackup stored) {
     try {
       byte[] file = Files.readAllBytes(stored.file());
       SealedBackup.read(stored.file().toString(), file);
@@ -120,9 +123,11 @@ public final class BackupDirectory {
     }
   }
 
-  /** Stores a new file. It gets its name only after it was read back, so a failure leaves none. 
- * @throws IOException also if the written file is not an intact backup
- */
+  /**
+   * Stores a new file. It gets its name only after it was read back, so a failure leaves none.
+   *
+   * @throws IOException also if the written file is not an intact backup
+   */
   public void write(SealedBackup.Content file, Instant now) throws IOException {
     Directories.createMissingPrivate(directory);
     Path unfinished = directory.resolve(UNFINISHED + UUID.randomUUID());
@@ -176,7 +181,8 @@ public final class BackupDirectory {
   /**
    * Deletes the backups that {@link BackupRetention} does not keep, and the remains of crashes.
    *
-   * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing early
+   * @param certain a lower bound of the current time, so that a clock that is ahead deletes nothing
+   *     early
    */
   public void prune(Instant certain) throws IOException {
     prune(certain, List.of());
@@ -189,10 +195,10 @@ public final class BackupDirectory {
       checked = Map.of();
     }
     // A file that could not be read gets another chance, because the error may have passed.
-    Map<FileVersion, Optional<Stored>> intact = new HashMap<>(checked);
+    Map<FileVersion, Optional<StoredBackup>> intact = new HashMap<>(checked);
     intact.values().removeIf(Optional::isEmpty);
     checked = intact;
-    for (Stored old : BackupRetention.expired(list(), certain)) {
+    for (StoredBackup old : BackupRetention.expired(list(), certain)) {
       if (!needed.contains(old.backup().id())) {
         Files.deleteIfExists(old.file());
       }

@@ -25,7 +25,8 @@ public record BackupParts(Map<String, BackupContents> parts) {
   private static final int LEVEL = 6;
 
   /**
-   * A zstd window of 16 MiB, because the images of a version repeat the same sketch, often far apart in the journal.
+   * A zstd window of 16 MiB, because the images of a version repeat the same sketch, often far
+   * apart in the journal.
    */
   private static final int WINDOW_LOG = 24;
 
@@ -44,8 +45,11 @@ public record BackupParts(Map<String, BackupContents> parts) {
     }
   }
 
-  /** Decrypts and decompresses a backup of the head office, for {@link #readFrom}.
- * @throws IOException if the backup has another recovery key or signer, or needs a newer release */
+  /**
+   * Decrypts and decompresses a backup of the head office, for {@link #readFrom}.
+   *
+   * @throws IOException if the backup has another recovery key or signer, or needs a newer release
+   */
   public static InputStream open(SealedBackup backup, RecoveryKey key) throws IOException {
     return new BufferedInputStream(
         new ZstdInputStream(backup.open(key, key.publicHalf().headOffice())));

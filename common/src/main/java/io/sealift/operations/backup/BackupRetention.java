@@ -1,6 +1,6 @@
 package io.sealift.operations.backup;
 
-import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,28 +21,31 @@ public final class BackupRetention {
   /** How many days daily backups are kept. A destroyed key stays in them for as long. */
   private static final int DAYS = 30;
 
-  /** How many key rings or clusters keep their last backup permanently. The oldest ones count, so a hostile sender cannot displace them by inventing new ones. */
+  /**
+   * How many key rings or clusters keep their last backup permanently. The oldest ones count, so a
+   * hostile sender cannot displace them by inventing new ones.
+   */
   private static final int SERIES = 32;
 
   private BackupRetention() {}
 
   /** Returns the last backup of each key ring or cluster. Both lists have the newest first. */
-  public static List<Stored> lastOfEachSeries(List<Stored> backups) {
+  public static List<StoredBackup> lastOfEachSeries(List<StoredBackup> backups) {
     Set<String> seen = new HashSet<>();
     return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();
   }
 
   /** Returns the backups to delete. The list has the newest first. */
-  static List<Stored> expired(List<Stored> backups, Instant certain) {
-    List<Stored> last = lastOfEachSeries(backups);
-    List<Stored> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());
-    Map<Instant, Stored> firstOfDay = new HashMap<>();
+  static List<StoredBackup> expired(List<StoredBackup> backups, Instant certain) {
+    List<StoredBackup> last = lastOfEachSeries(backups);
+    List<StoredBackup> forEver = last.subList(Math.max(0, last.size() - SERIES), last.size());
+    Map<Instant, StoredBackup> firstOfDay = new HashMap<>();
     backups.forEach(backup -> firstOfDay.put(day(backup), backup));
     Set<Instant> days = new HashSet<>();
-    List<Stored> expired = new ArrayList<>();
+    List<StoredBackup> expired = new ArrayList<>();
     boolean wasReplacedLongAgo = false;
     for (int index = 0; index < backups.size(); index++) {
-      Stored backup = backups.get(index);
+      StoredBackup backup = backups.get(index);
       boolean standsForDay =
           (days.add(day(backup)) || firstOfDay.containsValue(backup)) && days.size() <= DAYS + 1;
       boolean isRecent = !wasReplacedLongAgo && (index < NEWEST || standsForDay);
@@ -54,7 +57,7 @@ public final class BackupRetention {
     return expired;
   }
 
-  private static Instant day(Stored backup) {
+  private static Instant day(StoredBackup backup) {
     return backup.storedAt().truncatedTo(ChronoUnit.DAYS);
   }
 }

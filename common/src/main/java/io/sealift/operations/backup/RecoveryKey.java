@@ -28,7 +28,7 @@ public final class RecoveryKey {
     this.secret = secret;
   }
 
-  public static RecoveryKey draw() {
+  public static RecoveryKey generate() {
     byte[] secret = new byte[LENGTH];
     RANDOM.nextBytes(secret);
     return new RecoveryKey(secret);
@@ -42,7 +42,7 @@ public final class RecoveryKey {
     }
     String digits = found.group().substring(PREFIX.length(), PREFIX.length() + 2 * LENGTH);
     RecoveryKey key = new RecoveryKey(HexFormat.of().parseHex(digits));
-return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
+    return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
   }
 
   public String text() {
@@ -50,7 +50,8 @@ return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
   }
 
   /**
-   * Returns this key as the suffix of a join token, for a key that serves only that join. The suffix lacks the usual prefix, so that users do not mistake it for their recovery key.
+   * Returns this key as the suffix of a join token, for a key that serves only that join. The
+   * suffix lacks the usual prefix, so that users do not mistake it for their recovery key.
    */
   public String tokenSuffix() {
     return "." + text().substring(PREFIX.length());
@@ -69,7 +70,8 @@ return key.text().equals(found.group()) ? Optional.of(key) : Optional.empty();
   }
 
   /**
-   * Returns the key that signs the head office's backups. It cannot decrypt them. It is derived from the recovery key, so a restore can verify these backups without any certificate.
+   * Returns the key that signs the head office's backups. It cannot decrypt them. It is derived
+   * from the recovery key, so a restore can verify these backups without any certificate.
    */
   public BackupSigner headOffice() {
     return BackupSigner.derived(secret, "head-office");

@@ -5,7 +5,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.privilege.ActingUser;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.cipher.PublicKeyCipher;
 import io.sealift.security.signature.Hashes;
 import java.io.BufferedInputStream;
@@ -132,22 +132,29 @@ public final class SealedBackup {
 
   /** Like {@link #read(Path)}, but uses this name in error messages. */
   public static SealedBackup read(String name, Path file) throws IOException {
-    // A file that root has opened is reopened as root, because a restore reads it again after switching to the service user.
+    // A file that root has opened is reopened as root, because a restore reads it again after
+    // switching to the service user.
     Source source =
         ActingUser.isRoot()
-            ? () -> ActingUser.asRoot(() -> OpenedFile.newInputStream(file))
+            ? () -> ActingUser.asRoot(() -> SymlinkSafeFile.newInputStream(file))
             : () -> Files.newInputStream(file);
     return new SealedBackup(name, source, Files.size(file));
   }
 
-  /** Verifies a backup in memory. The caller must not change the bytes afterwards.
- * @throws IOException if the backup is cut off or altered */
+  /**
+   * Verifies a backup in memory. The caller must not change the bytes afterwards.
+   *
+   * @throws IOException if the backup is cut off or altered
+   */
   public static SealedBackup read(String name, byte[] bytes) throws IOException {
     return new SealedBackup(name, () -> new ByteArrayInputStream(bytes), bytes.length);
   }
 
-  /** Decodes a backup from base64, and verifies it.
- * @throws IOException if the text is not base64, or the backup is cut off or altered */
+  /**
+   * Decodes a backup from base64, and verifies it.
+   *
+   * @throws IOException if the text is not base64, or the backup is cut off or altered
+   */
   public static SealedBackup decode(String name, String base64) throws IOException {
     try {
       return read(name, Base64.getDecoder().decode(base64));
@@ -204,7 +211,10 @@ public final class SealedBackup {
     return header.label();
   }
 
-  /** The public key that has signed the file. Any key can sign a backup, so the caller must compare it with the expected key. */
+  /**
+   * The public key that has signed the file. Any key can sign a backup, so the caller must compare
+   * it with the expected key.
+   */
   public String signer() {
     return header.signer();
   }
@@ -248,7 +258,8 @@ public final class SealedBackup {
     DataFormat.require("the backup " + name, format, json);
     InputStream file = new BufferedInputStream(source.open());
     try {
-      // The file's first bytes determine the content's key. Comparing them detects a file that was swapped after its signature was checked.
+      // The file's first bytes determine the content's key. Comparing them detects a file that was
+      // swapped after its signature was checked.
       file.mark(start.length);
       require(Arrays.equals(file.readNBytes(start.length), start));
       file.reset();

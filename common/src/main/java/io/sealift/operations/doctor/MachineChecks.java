@@ -7,7 +7,7 @@ import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.file.WriteProbe;
 import io.sealift.runtime.privilege.ActingUser;
 import io.sealift.runtime.privilege.ServiceUser;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -24,7 +24,10 @@ import java.util.Optional;
 
 /** Checks of a machine's disks, certificates and clock. They send nothing, and leave no file. */
 public final class MachineChecks {
-  /** The clock skew at which the check fails. Sealift works with more, but then the logs of two machines are hard to compare. */
+  /**
+   * The clock skew at which the check fails. Sealift works with more, but then the logs of two
+   * machines are hard to compare.
+   */
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private static final String SET_CLOCK =
@@ -63,7 +66,9 @@ public final class MachineChecks {
         disk.shortage()
             .or(
                 () ->
-                    refusal.equals(Optional.of(WriteRefusal.FULL)) ? Optional.of(directory + " has no space, inodes or quota left") : Optional.empty());
+                    refusal.equals(Optional.of(WriteRefusal.FULL))
+                        ? Optional.of(directory + " has no space, inodes or quota left")
+                        : Optional.empty());
     return shortage.isPresent()
         ? CheckResult.failed(
             "disk", shortage.get(), "delete old images or other files, or enlarge the disk")
@@ -92,14 +97,14 @@ public final class MachineChecks {
               .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC)),
           SET_CLOCK);
     }
-    String text = file + " " + Expiry.words(Expiry.of(certificate), now);
-    return Expiry.of(certificate).isAfter(now)
+    String text = file + " " + CertificateExpiry.describe(CertificateExpiry.of(certificate), now);
+    return CertificateExpiry.of(certificate).isAfter(now)
         ? CheckResult.ok("certificate", text)
         : CheckResult.failed(
             "certificate",
             text,
             "if today is not %s, set the clock; otherwise %s"
-                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), Expiry.REMEDY));
+                .formatted(LocalDate.ofInstant(now, ZoneOffset.UTC), CertificateExpiry.REMEDY));
   }
 
   /** Judges how far this machine's clock is ahead of the head office's, if that is known. */

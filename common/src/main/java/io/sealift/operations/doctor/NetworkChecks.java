@@ -2,19 +2,19 @@ package io.sealift.operations.doctor;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.AgentPorts;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialRoute;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.PathCheck;
-import io.sealift.net.dial.PathFault;
-import io.sealift.net.dial.PathFault.Cause;
+import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.net.dial.NetworkPathFault.Cause;
+import io.sealift.net.dial.NetworkPathProbe;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.Proxies;
 import io.sealift.net.dial.ProxyException;
-import io.sealift.net.dial.Way;
-import io.sealift.net.kafka.KafkaPath;
+import io.sealift.net.kafka.KafkaPathProbe;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,9 +38,12 @@ public final class NetworkChecks {
 
   private NetworkChecks() {}
 
-  /** Returns TLS sockets that accept any certificate. Use them only for requests that carry no secret. */
+  /**
+   * Returns TLS sockets that accept any certificate. Use them only for requests that carry no
+   * secret.
+   */
   public static SSLSocketFactory anyCertificate() {
-    return CertificateTrust.context(any -> {}).getSocketFactory();
+    return LeafCertificateTrust.context(any -> {}).getSocketFactory();
   }
 
   public static List<CheckResult> kafka(KafkaSettings kafka) {
@@ -51,8 +54,8 @@ public final class NetworkChecks {
           CheckResult.notChecked(
               "port", "Kafka at %s needs the certificate %s".formatted(servers, unusable.get())));
     }
-    Optional<PathFault> fault = KafkaPath.fault(kafka);
-    return fault.isEmpty() && KafkaPath.needsLogin(kafka)
+    Optional<NetworkPathFault> fault = KafkaPathProbe.fault(kafka);
+    return fault.isEmpty() && KafkaPathProbe.needsLogin(kafka)
         ? List.of(
             CheckResult.notChecked(
                 "port",
@@ -70,16 +73,19 @@ public final class NetworkChecks {
 
   /** Checks both ports of an agent, on the route that transfers take. */
   public static List<CheckResult> agent(AgentAddress agent, Proxies proxies) {
-    SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    SSLSocketFactory trust =
+        LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
     String control = "the control port of " + agent.region();
     String block = "the block port of " + agent.region();
-    Way way;
-    try (Dialed dialed =
+    DialRoute way;
+    try (DialedConnection dialed =
         agent.ports().control().orThrough(proxies).openTls(trust, TIMEOUT, TIMEOUT)) {
       way = dialed.way();
     } catch (IOException e) {
       return explain(
-          control, new PathCheck(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)), e);
+          control,
+          new NetworkPathProbe(agent.ports().first(), PortKind.CONTROL, Optional.of(trust)),
+          e);
     }
     List<CheckResult> results =
         new ArrayList<>(along(way, control, PortKind.CONTROL, Optional.of(trust)));
@@ -98,12 +104,12 @@ public final class NetworkChecks {
 
   /** Checks a port on one route, which may lead through a proxy. */
   public static List<CheckResult> along(
-      Way way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
+      DialRoute way, String what, PortKind kind, Optional<SSLSocketFactory> tls) {
     if (way.proxy().isEmpty()) {
       return lines(
-          what, way.endpoint().toString(), new PathCheck(way.endpoint(), kind, tls).fault());
+          what, way.endpoint().toString(), new NetworkPathProbe(way.endpoint(), kind, tls).fault());
     }
-    try (Dialed dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
+    try (DialedConnection dialed = new Dialer(List.of(way)).open(TIMEOUT)) {
       return List.of(
           CheckResult.ok(
               "port",
@@ -115,7 +121,7 @@ public final class NetworkChecks {
   }
 
   /** Names the cause of a connection that has failed. */
-  public static List<CheckResult> explain(String what, PathCheck path, IOException failure) {
+  public static List<CheckResult> explain(String what, NetworkPathProbe path, IOException failure) {
     if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(ProxyException.class::isInstance)) {
       return List.of(refusedByProxy(what, failure));
@@ -127,7 +133,8 @@ public final class NetworkChecks {
             .or(
                 () ->
                     Optional.of(
-                        new PathFault(Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
+                        new NetworkPathFault(
+                            Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
   }
 
   public static CheckResult refusedByProxy(String what, IOException failure) {
@@ -137,11 +144,12 @@ public final class NetworkChecks {
         "check HTTPS_PROXY and NO_PROXY, and the ports that the proxy allows");
   }
 
-  private static List<CheckResult> lines(String what, String address, Optional<PathFault> fault) {
+  private static List<CheckResult> lines(
+      String what, String address, Optional<NetworkPathFault> fault) {
     String host = address.replaceAll(":\\d+(?=,|$)", "");
     String port = what + " at " + address;
     String packets = "large packets to and from " + host;
-    Predicate<Cause> is = cause -> fault.map(PathFault::cause).equals(Optional.of(cause));
+    Predicate<Cause> is = cause -> fault.map(NetworkPathFault::cause).equals(Optional.of(cause));
     Function<String, CheckResult> failed =
         check ->
             CheckResult.failed(

@@ -9,7 +9,10 @@ import java.util.List;
 public final class RecentLog {
   public static final RecentLog OF_PROCESS = new RecentLog();
 
-  /** The length at which a line is cut. It is far more than a report shows, so a secret that the cut has made unrecognizable is never shown. */
+  /**
+   * The length at which a line is cut. It is far more than a report shows, so a secret that the cut
+   * has made unrecognizable is never shown.
+   */
   private static final int MAX_CHARACTERS = 4_000;
 
   private final Deque<String> lines = new ArrayDeque<>();
@@ -21,7 +24,10 @@ public final class RecentLog {
     lines.addLast(line.substring(0, Math.min(line.length(), MAX_CHARACTERS)));
   }
 
-  /** Returns the lines, the oldest first. They must pass a {@link Redaction} before they leave the process. */
+  /**
+   * Returns the lines, the oldest first. They must pass a {@link SecretRedactor} before they leave
+   * the process.
+   */
   public synchronized List<String> lines() {
     return List.copyOf(lines);
   }

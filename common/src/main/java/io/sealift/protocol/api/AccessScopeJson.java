@@ -11,4 +11,4 @@ import java.util.List;
  *     for all names
  */
 public record AccessScopeJson(
-    Open<KeyPermission> allow, List<RegionId> regions, List<String> images) {}
+    OpenEnum<KeyPermission> allow, List<RegionId> regions, List<String> images) {}

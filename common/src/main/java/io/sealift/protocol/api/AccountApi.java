@@ -66,7 +66,7 @@ public final class AccountApi {
 
   public record AccountJson(
       AccountId accountId,
-      Open<AccountRole> role,
+      OpenEnum<AccountRole> role,
       Instant createdAt,
       List<AccessKeyJson> accessKeys) {}
 
@@ -172,7 +172,7 @@ public final class AccountApi {
    */
   public record SessionJson(
       AccountId accountId,
-      Open<AccountRole> role,
+      OpenEnum<AccountRole> role,
       Optional<AccessScopeJson> scope,
       Optional<Instant> keyExpiresAt,
       Optional<Instant> endsAt,

@@ -14,7 +14,10 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
     return new ApiRoute<>("GET", path, answer, true);
   }
 
-  /** Declares an idempotent POST, which a client may retry, for example because it has a request token. */
+  /**
+   * Declares an idempotent POST, which a client may retry, for example because it has a request
+   * token.
+   */
   public static <Q, A> ApiRoute<Q, A> post(String path, Class<A> answer) {
     return new ApiRoute<>("POST", path, answer, true);
   }
@@ -28,7 +31,9 @@ public record ApiRoute<Q, A>(String method, String path, Class<A> answer, boolea
     return new ApiRoute<>("DELETE", path, answer, true);
   }
 
-  /** Declares a DELETE that a client must not retry, because the retry may fail with "not found". */
+  /**
+   * Declares a DELETE that a client must not retry, because the retry may fail with "not found".
+   */
   static <Q, A> ApiRoute<Q, A> delete(String path, Class<A> answer) {
     return new ApiRoute<>("DELETE", path, answer, false);
   }

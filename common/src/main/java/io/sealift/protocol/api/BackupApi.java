@@ -44,17 +44,19 @@ public final class BackupApi {
    */
   public record MachineBackupJson(
       Optional<RegionId> region,
-      Open<BackupState> state,
+      OpenEnum<BackupState> state,
       Optional<Instant> lastAt,
       Optional<String> file,
       List<String> keptAt,
       Optional<String> reason) {
-    /** The head office's name in lists of machines. Its space keeps it distinct from all region ids. */
+    /**
+     * The head office's name in lists of machines. Its space keeps it distinct from all region ids.
+     */
     public static final String HEAD_OFFICE = "head office";
 
     public MachineBackupJson pending() {
       return new MachineBackupJson(
-          region, Open.of(BackupState.PENDING), lastAt, file, keptAt, reason);
+          region, OpenEnum.of(BackupState.PENDING), lastAt, file, keptAt, reason);
     }
 
     public String machine() {

@@ -26,7 +26,10 @@ public record BandwidthCalendar(
   public static final BandwidthCalendar UNLIMITED =
       new BandwidthCalendar(Optional.empty(), List.of(), "UTC");
 
-  /** How far ahead to search for a change of the rate. It is more than one week, because a change to daylight saving time can skip a window once. */
+  /**
+   * How far ahead to search for a change of the rate. It is more than one week, because a change to
+   * daylight saving time can skip a window once.
+   */
   private static final Duration SEARCHED = Duration.ofDays(15);
 
   /** The rate for some hours of each week. */

@@ -19,23 +19,28 @@ public record Build(
   public static final String DEFAULT_ARCHITECTURE = "x86_64";
   public static final String DEFAULT_PLATFORM = "Others Linux";
 
-  /** Matches names of Windows. A short form must begin a word, so that {@code darwin23} does not match. */
+  /**
+   * Matches names of Windows. A short form must begin a word, so that {@code darwin23} does not
+   * match.
+   */
   private static final Pattern WINDOWS =
       Pattern.compile("(?i)windows|(?<![a-z])(win[ _-]?\\d|w(in)?(xp|2k|vista))");
 
   /** Whether a platform names Windows, in full or with a word of Proxmox such as {@code win11}. */
   public static boolean isWindows(String platform) {
-    // Match the lower case, which is the form that publishers sign: some non-ASCII letters become ASCII in lower case.
+    // Match the lower case, which is the form that publishers sign: some non-ASCII letters become
+    // ASCII in lower case.
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 
   /** Whether two images have the same bytes for the same machine, however they state it. */
   public boolean isSameAs(Build other) {
-    return normal().equals(other.normal());
+    return normalized().equals(other.normalized());
   }
 
   /**
-   * Whether an import of this build would repeat an existing one. Omitted boot facts match any value, so an import cannot bypass a withdrawal by leaving out an option.
+   * Whether an import of this build would repeat an existing one. Omitted boot facts match any
+   * value, so an import cannot bypass a withdrawal by leaving out an option.
    */
   public boolean matches(Build existing) {
     return existing.isSameAs(
@@ -46,8 +51,11 @@ public record Build(
             platform.or(existing::platform)));
   }
 
-  /** Returns the canonical form for comparisons: with defaults filled in, and the platform in lower case. */
-  public Build normal() {
+  /**
+   * Returns the canonical form for comparisons: with defaults filled in, and the platform in lower
+   * case.
+   */
+  public Build normalized() {
     return new Build(
         digest,
         Optional.of(bootMode.orElse(DEFAULT_BOOT_MODE)),

@@ -4,7 +4,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -48,12 +48,15 @@ public final class DiagnosisApi {
    * @param check what was checked, as one word
    */
   public record CheckJson(
-      String check, Open<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
-    /** Converts a check's result, and renders its texts with {@code shown}. Texts from other machines are untrusted, and must be quoted. */
-    public static CheckJson of(CheckResult result, Function<Quotation, String> shown) {
+      String check, OpenEnum<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
+    /**
+     * Converts a check's result, and renders its texts with {@code shown}. Texts from other
+     * machines are untrusted, and must be quoted.
+     */
+    public static CheckJson of(CheckResult result, Function<UntrustedText, String> shown) {
       return new CheckJson(
           result.check(),
-          Open.of(result.verdict()),
+          OpenEnum.of(result.verdict()),
           shown.apply(result.text()),
           result.remedy().map(shown));
     }
@@ -64,7 +67,7 @@ public final class DiagnosisApi {
    * @param reason the cause in words
    */
   public record AbsenceJson(
-      Open<AwayPeriod.Cause> cause, Instant from, Instant until, String reason) {}
+      OpenEnum<AwayPeriod.Cause> cause, Instant from, Instant until, String reason) {}
 
   private DiagnosisApi() {}
 }

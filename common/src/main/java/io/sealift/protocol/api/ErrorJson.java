@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
  */
 public record ErrorJson(
-    Open<Refusal.Code> code,
+    OpenEnum<Refusal.Code> code,
     Optional<String> reason,
     Optional<String> jobId,
     Optional<String> field,
@@ -24,10 +24,14 @@ public record ErrorJson(
     String requestId) {
 
   public static ErrorJson of(Refusal refusal, String requestId) {
-    boolean namesJob = refusal.reason() == Reason.COPY_RUNNING || refusal.reason() == Reason.IMPORT_RUNNING;
-return new ErrorJson(Open.of(refusal.code()), refusal.reason().publishedName(),
-namesJob ? refusal.details().stream().findFirst() : Optional.empty(),
-refusal.field().isEmpty() ? Optional.empty() : Optional.of(refusal.field()),
+    boolean namesJob =
+        refusal.reason() == RefusalReason.COPY_RUNNING
+            || refusal.reason() == RefusalReason.IMPORT_RUNNING;
+    return new ErrorJson(
+        OpenEnum.of(refusal.code()),
+        refusal.reason().publishedName(),
+        namesJob ? refusal.details().stream().findFirst() : Optional.empty(),
+        refusal.field().isEmpty() ? Optional.empty() : Optional.of(refusal.field()),
         Optional.of(refusal.text()),
         refusal.remedy(),
         refusal.message(),

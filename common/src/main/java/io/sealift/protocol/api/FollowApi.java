@@ -2,7 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -36,7 +36,7 @@ public final class FollowApi {
       Optional<ProgramRelease> program) {
     /** Returns the error as a quotation that names the host, because the text is untrusted. */
     public Optional<String> quotedError() {
-      return error.map(text -> new Quotation(text).by("host " + host));
+      return error.map(text -> new UntrustedText(text).by("host " + host));
     }
   }
 
@@ -60,7 +60,7 @@ public final class FollowApi {
       RegionId region,
       String host,
       String entry,
-      Open<FollowerState> state,
+      OpenEnum<FollowerState> state,
       Optional<Integer> version,
       Optional<String> error,
       Instant reportedAt,
@@ -77,7 +77,10 @@ public final class FollowApi {
     WITHDRAWN,
     /** The host has a timer, but has not reported for three hours. */
     SILENT,
-    /** The host's site is offline, so the host may have taken another version since {@code reportedAt}. */
+    /**
+     * The host's site is offline, so the host may have taken another version since {@code
+     * reportedAt}.
+     */
     UNKNOWN
   }
 

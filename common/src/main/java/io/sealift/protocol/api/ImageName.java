@@ -21,15 +21,15 @@ public record ImageName(
   /** Returns empty if the text cannot be a name. */
   public static Optional<ImageName> parse(String text) {
     Matcher parts = FORM.matcher(text);
-if (!parts.matches()) {
-return Optional.empty();
-}
-return Optional.of(
-                new ImageName(
-                    Optional.ofNullable(parts.group(1)),
-                    parts.group(2),
-                    Optional.ofNullable(parts.group(3)),
-                    Optional.ofNullable(parts.group(4))));
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ImageName(
+            Optional.ofNullable(parts.group(1)),
+            parts.group(2),
+            Optional.ofNullable(parts.group(3)),
+            Optional.ofNullable(parts.group(4))));
   }
 
   /**

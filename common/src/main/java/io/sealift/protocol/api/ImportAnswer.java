@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 @RecordBuilder
 public record ImportAnswer(
-    Open<Outcome> outcome,
+    OpenEnum<Outcome> outcome,
     String name,
     Optional<Integer> version,
     Optional<ImageId> imageId,

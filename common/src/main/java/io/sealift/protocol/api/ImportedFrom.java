@@ -13,7 +13,10 @@ import java.util.Optional;
 public record ImportedFrom(
     Optional<String> address, Optional<String> checksum, Optional<String> readAs) {
 
-  /** Returns a copy without the checksum, so that the import is recognized by its disks and not by its file. */
+  /**
+   * Returns a copy without the checksum, so that the import is recognized by its disks and not by
+   * its file.
+   */
   public ImportedFrom withoutChecksum() {
     return new ImportedFrom(address, Optional.empty(), readAs);
   }

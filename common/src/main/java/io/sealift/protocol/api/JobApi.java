@@ -18,7 +18,10 @@ public final class JobApi {
   public static final ApiRoute<CopyRequest, AcceptedJob> CREATE_JOB =
       ApiRoute.post("/v1/jobs", AcceptedJob.class);
 
-  /** The same endpoint as {@link #CREATE_JOB}, for a request with {@code dryRun}, which returns a plan. */
+  /**
+   * The same endpoint as {@link #CREATE_JOB}, for a request with {@code dryRun}, which returns a
+   * plan.
+   */
   public static final ApiRoute<CopyRequest, PlannedJob> PLAN_JOB =
       ApiRoute.post(CREATE_JOB.path(), PlannedJob.class);
 
@@ -115,14 +118,14 @@ public final class JobApi {
       boolean present,
       long bytes,
       int queuePlace,
-      Optional<Open<KeyReference>> keyId,
+      Optional<OpenEnum<KeyReference>> keyId,
       Optional<String> keyName,
       Optional<BaseJson> base,
       Optional<Long> estimatedTransferBytes,
       Optional<Long> estimatedSeconds,
       Optional<Long> estimatedFullSeconds,
       Optional<Long> storeFreeBytes,
-      Optional<Open<KeyCheck>> keyCheck,
+      Optional<OpenEnum<KeyCheck>> keyCheck,
       Optional<TargetProblem> problem,
       List<RegionId> route,
       Optional<String> waitingReason)
@@ -139,7 +142,7 @@ public final class JobApi {
     }
 
     public PlannedTarget checked(KeyCheck check, Optional<TargetProblem> found) {
-      return withKeyCheck(Optional.of(Open.of(check))).withProblem(found);
+      return withKeyCheck(Optional.of(OpenEnum.of(check))).withProblem(found);
     }
   }
 

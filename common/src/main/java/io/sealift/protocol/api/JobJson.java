@@ -24,8 +24,8 @@ import java.util.Optional;
 public record JobJson(
     CopyJobId jobId,
     AccountId account,
-    Open<JobKind> kind,
-    Open<JobState> state,
+    OpenEnum<JobKind> kind,
+    OpenEnum<JobState> state,
     Optional<Boolean> paused,
     Optional<Boolean> restartable,
     Optional<String> name,

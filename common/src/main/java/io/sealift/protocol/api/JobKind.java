@@ -9,7 +9,8 @@ public enum JobKind {
   REPAIR;
 
   /**
-   * Whether a failed target can start again. An import cannot, because only its client has the data. A snapshot copy cannot, because its name, tags and retention are deleted when it fails.
+   * Whether a failed target can start again. An import cannot, because only its client has the
+   * data. A snapshot copy cannot, because its name, tags and retention are deleted when it fails.
    */
   public boolean canBeRetried() {
     return this == COPY || this == REPAIR;

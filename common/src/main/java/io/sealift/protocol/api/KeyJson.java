@@ -18,7 +18,7 @@ public record KeyJson(
     KeyId keyId,
     String name,
     RegionId region,
-    Open<KeyState> state,
+    OpenEnum<KeyState> state,
     int version,
     Optional<List<Integer>> missingVersions,
     List<String> aliases,

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param examples up to 10 of these images
  */
 public record KeyProtectionJson(
-    Open<KeyProtection.Kind> kind,
+    OpenEnum<KeyProtection.Kind> kind,
     Optional<String> problem,
     long unprotectedImages,
     long unprotectedSnapshots,

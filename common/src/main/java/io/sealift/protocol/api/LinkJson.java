@@ -15,8 +15,8 @@ import java.util.Optional;
 public record LinkJson(
     RegionId source,
     RegionId target,
-    Open<LinkState> state,
-    Optional<Open<Endpoint>> address,
+    OpenEnum<LinkState> state,
+    Optional<OpenEnum<Endpoint>> address,
     Optional<String> problem,
     Optional<Long> roundTripMicros,
     Optional<Long> bytesPerSecond) {

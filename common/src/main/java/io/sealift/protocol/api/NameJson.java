@@ -69,7 +69,7 @@ public record NameJson(
    */
   public record RuleRegion(
       RegionId region,
-      Optional<Open<KeyReference>> keyId,
+      Optional<OpenEnum<KeyReference>> keyId,
       String keyName,
       boolean optional,
       boolean leftOut,

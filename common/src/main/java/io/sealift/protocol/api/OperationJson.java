@@ -24,8 +24,8 @@ import java.util.Optional;
 public record OperationJson(
     CopyJobId operationId,
     AccountId account,
-    Open<Kind> kind,
-    Open<OperationState> state,
+    OpenEnum<Kind> kind,
+    OpenEnum<OperationState> state,
     RegionId region,
     Instant createdAt,
     boolean cancellable,

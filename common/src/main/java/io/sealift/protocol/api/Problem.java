@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record Problem(
     String code,
     String subject,
-    Open<Severity> severity,
+    OpenEnum<Severity> severity,
     String message,
     Optional<String> detail,
     Instant since,
@@ -37,7 +37,10 @@ public record Problem(
     List<Consequence> consequences)
     implements ProblemBuilder.With {
 
-  /** The longest message, in characters. With {@code Problem: } and a time of 16 characters, {@link #firstLine} then fits into 80 columns. */
+  /**
+   * The longest message, in characters. With {@code Problem: } and a time of 16 characters, {@link
+   * #firstLine} then fits into 80 columns.
+   */
   public static final int MAX_MESSAGE = 47;
 
   /** Returns a line such as {@code Problem: shop is offline since 08:50}. */
@@ -52,7 +55,10 @@ public record Problem(
     return Stream.concat(detail.stream(), wait.stream()).reduce((a, b) -> a + " " + b);
   }
 
-  /** Whether a person must act. An unknown severity from a later release counts as urgent, so that it is not overlooked. */
+  /**
+   * Whether a person must act. An unknown severity from a later release counts as urgent, so that
+   * it is not overlooked.
+   */
   public boolean needsPerson() {
     return !severity.is(Severity.WARNING);
   }

@@ -9,7 +9,7 @@ import io.sealift.model.release.ProgramRelease;
  * @param date the day of the release, as {@code 2027-01-01}
  * @param age compared with the head office's release
  */
-public record ProgramJson(String version, String date, Open<ProgramAge> age) {
+public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age) {
   /** How a release relates to that of the head office. */
   public enum ProgramAge {
     SAME,
@@ -24,7 +24,7 @@ public record ProgramJson(String version, String date, Open<ProgramAge> age) {
   /** Compares a release with this program, which must be the head office. */
   public static ProgramJson of(ProgramRelease program) {
     return new ProgramJson(
-        program.version().text(), program.date().toString(), Open.of(ageOf(program)));
+        program.version().text(), program.date().toString(), OpenEnum.of(ageOf(program)));
   }
 
   private static ProgramAge ageOf(ProgramRelease program) {

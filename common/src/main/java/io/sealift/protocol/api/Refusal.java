@@ -1,6 +1,6 @@
 package io.sealift.protocol.api;
 
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,9 +10,10 @@ import java.util.Optional;
  * @param field the field that causes the refusal, as users write it: {@code targets[0].keyId}
  * @param details the values in the text of the reason, in order
  */
-public record Refusal(Reason reason, String field, List<String> details, Optional<Remedy> remedy) {
+public record Refusal(
+    RefusalReason reason, String field, List<String> details, Optional<Remedy> remedy) {
   public Refusal {
-    details = details.stream().map(ForeignText::of).toList();
+    details = details.stream().map(TextSanitizer::of).toList();
   }
 
   /** The kind of refusal, for programs. */
@@ -69,7 +70,7 @@ public record Refusal(Reason reason, String field, List<String> details, Optiona
     }
   }
 
-  public static Refusal of(Reason reason, String field, Object... details) {
+  public static Refusal of(RefusalReason reason, String field, Object... details) {
     return new Refusal(
         reason, field, List.of(details).stream().map(String::valueOf).toList(), Optional.empty());
   }

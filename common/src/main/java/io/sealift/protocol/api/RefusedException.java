@@ -16,34 +16,34 @@ public class RefusedException extends RuntimeException {
    * @param field the field that causes the refusal; may be empty
    * @param details the values in the text of the reason, in order
    */
-  public RefusedException(Reason reason, String field, Object... details) {
+  public RefusedException(RefusalReason reason, String field, Object... details) {
     this(Refusal.of(reason, field, details));
   }
 
   public static RefusedException invalid(String field, String text) {
-    return new RefusedException(Reason.INVALID, field, text);
+    return new RefusedException(RefusalReason.INVALID, field, text);
   }
 
   public static RefusedException notFound(String field, String text) {
-    return new RefusedException(Reason.NOT_FOUND, field, text);
+    return new RefusedException(RefusalReason.NOT_FOUND, field, text);
   }
 
   public static RefusedException conflict(String field, String text) {
-    return new RefusedException(Reason.CONFLICT, field, text);
+    return new RefusedException(RefusalReason.CONFLICT, field, text);
   }
 
   /** The caller lacks a right. */
   public static RefusedException notPermitted(String field, String text) {
-    return new RefusedException(Reason.NOT_PERMITTED, field, text);
+    return new RefusedException(RefusalReason.NOT_PERMITTED, field, text);
   }
 
   /** A limit or a rule forbids the request for every caller. */
   public static RefusedException forbidden(String field, String text) {
-    return new RefusedException(Reason.FORBIDDEN, field, text);
+    return new RefusedException(RefusalReason.FORBIDDEN, field, text);
   }
 
   public static RefusedException unavailable(String field, String text) {
-    return new RefusedException(Reason.UNAVAILABLE, field, text);
+    return new RefusedException(RefusalReason.UNAVAILABLE, field, text);
   }
 
   /** Returns the same refusal with a {@link Remedy}. A text never contains a command itself. */

@@ -79,8 +79,8 @@ public final class RegionApi {
    * @param jobs the number of running copies and imports that would fail
    * @param rules the names with a replication rule that names the region, as {@code account/name}
    * @param hubOf the regions that fetch through it
-   * @param offlineLimit whether the site has a limit for working offline. Without it, a removed site keeps serving its
-   *     hosts
+   * @param offlineLimit whether the site has a limit for working offline. Without it, a removed
+   *     site keeps serving its hosts
    */
   public record RegionRemovalJson(
       RegionId region,

@@ -43,7 +43,7 @@ public record RegionJson(
     long storeTotalBytes,
     boolean storeMissing,
     boolean storeUnknown,
-    Open<KeyRingCondition> keyRing,
+    OpenEnum<KeyRingCondition> keyRing,
     Optional<String> keyRingProblem,
     long running,
     long waiting,
@@ -59,5 +59,5 @@ public record RegionJson(
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(
-      ImageId imageId, String name, AccountId owner, Open<ImageStatus> status) {}
+      ImageId imageId, String name, AccountId owner, OpenEnum<ImageStatus> status) {}
 }

@@ -1,6 +1,6 @@
 package io.sealift.protocol.api;
 
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,7 +34,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
               "(job|operation) [a-z]+"));
 
   public Remedy {
-    arguments = arguments.stream().map(ForeignText::of).toList();
+    arguments = arguments.stream().map(TextSanitizer::of).toList();
   }
 
   public static Remedy of(String purpose, String command, Object... arguments) {

@@ -70,7 +70,7 @@ public record RestoreJson(
   public record SuspendedAccessKey(
       String accessKeyId,
       AccountId accountId,
-      Open<AccountRole> role,
+      OpenEnum<AccountRole> role,
       Optional<AccessScopeJson> scope,
       Optional<Instant> expiresAt,
       Optional<String> description) {}

@@ -30,7 +30,7 @@ public record TargetJson(
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
     String keyName,
-    Open<TargetStateName> state,
+    OpenEnum<TargetStateName> state,
     int progress,
     long bytesTotal,
     long bytesDone,
@@ -54,8 +54,8 @@ public record TargetJson(
 
   /** Why the target failed or does not continue, and what to do about it. */
   public record FailureJson(
-      Open<FailureCode> code, String message, String advice, Optional<Remedy> remedy) {
-    public FailureJson(Open<FailureCode> code, String message, String advice) {
+      OpenEnum<FailureCode> code, String message, String advice, Optional<Remedy> remedy) {
+    public FailureJson(OpenEnum<FailureCode> code, String message, String advice) {
       this(code, message, advice, Optional.empty());
     }
   }

@@ -22,7 +22,8 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
       RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
 
   /** A state, and when it started. */
-  public record Step(Open<TargetStateName> state, Instant at, Optional<Open<FailureCode>> code) {}
+  public record Step(
+      OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
 
   /**
    * Plain bytes that were copied in each step of time.

@@ -27,7 +27,7 @@ public record VersionJson(
     Optional<ImageDigest> digest,
     Optional<String> label,
     Optional<ImportedFrom> importedFrom,
-    Open<VersionState> state,
+    OpenEnum<VersionState> state,
     boolean latest,
     boolean pinned,
     Instant createdAt,
@@ -46,7 +46,9 @@ public record VersionJson(
     CREATING,
     /** The version's import has failed. */
     FAILED,
-    /** The rule requires a signature that the version lacks, so it is neither copied nor released. */
+    /**
+     * The rule requires a signature that the version lacks, so it is neither copied nor released.
+     */
     UNSIGNED,
     /** An older version is still being copied. */
     WAITING,
@@ -74,7 +76,7 @@ public record VersionJson(
   @RecordBuilder
   public record VersionCopy(
       RegionId region,
-      Open<ImageStatus> state,
+      OpenEnum<ImageStatus> state,
       Optional<ImageId> imageId,
       Optional<CopyJobId> jobId,
       int progress,

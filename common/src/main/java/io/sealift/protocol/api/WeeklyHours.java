@@ -52,7 +52,10 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
         until > from ? until - from : until - from + DAY);
   }
 
-  /** Wraps the text without parsing it, for a client that only displays it. A newer release may allow forms that this one cannot parse. */
+  /**
+   * Wraps the text without parsing it, for a client that only displays it. A newer release may
+   * allow forms that this one cannot parse.
+   */
   public static WeeklyHours onlyText(String text) {
     return new WeeklyHours(text, Set.of(), 0, 0);
   }

@@ -94,7 +94,7 @@ public sealed interface AgentMessage extends RegionMessage {
 
     public AgentRegistered {
       Stream.of(certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
-          .filter(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))
+          .filter(text -> text.length() > MAX_CHARACTERS || !TextSanitizer.isPrintable(text))
           .forEach(
               text -> {
                 throw new IllegalArgumentException(
@@ -131,13 +131,14 @@ public sealed interface AgentMessage extends RegionMessage {
    *
    * @param machine differs between a clone and its original
    * @param address the machine's own address, for messages
-   * @param heldAt the address of the id's holder, from the last refusal. It marks a clone, also for a restarted coordinator
+   * @param heldAt the address of the id's holder, from the last refusal. It marks a clone, also for
+   *     a restarted coordinator
    */
   record IdClaimed(
       AgentId agentId, RegionId region, String machine, Endpoint address, Optional<Endpoint> heldAt)
       implements AgentMessage {
     public IdClaimed {
-      machine = ForeignText.of(machine, 200);
+      machine = TextSanitizer.of(machine, 200);
     }
   }
 
@@ -188,7 +189,8 @@ public sealed interface AgentMessage extends RegionMessage {
           || Stream.concat(
                   Stream.of(publicKey, viewId.orElse(""), unsavedViewId.orElse("")),
                   usedAccessKeys.stream())
-              .anyMatch(text -> text.length() > MAX_CHARACTERS || !ForeignText.isPrintable(text))) {
+              .anyMatch(
+                  text -> text.length() > MAX_CHARACTERS || !TextSanitizer.isPrintable(text))) {
         throw new IllegalArgumentException(
             "a report about a view has at most 100 access keys, and 128 characters in each text");
       }
@@ -222,7 +224,7 @@ public sealed interface AgentMessage extends RegionMessage {
       Optional<HeldBackup> held,
       Optional<String> receiving,
       int receivedBytes,
-      Optional<Quotation> failure)
+      Optional<UntrustedText> failure)
       implements AgentMessage {
     public BackupsChecked {
       if (receivedBytes < 0
@@ -244,7 +246,10 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param file in base64
    */
   record KeyRingSaved(AgentId agentId, RegionId region, String file) implements AgentMessage {
-    /** The largest backup of a key ring, enough for about 1,500 keys. In base64, it must fit into a site's record of 1 MiB. */
+    /**
+     * The largest backup of a key ring, enough for about 1,500 keys. In base64, it must fit into a
+     * site's record of 1 MiB.
+     */
     public static final int MAX_BYTES = 720 << 10;
   }
 
@@ -261,7 +266,7 @@ public sealed interface AgentMessage extends RegionMessage {
       long request,
       List<CheckResult> checks,
       List<AwayPeriod> absences,
-      List<Quotation> log)
+      List<UntrustedText> log)
       implements AgentMessage {
     public static final int MAX_CHECKS = 40;
     public static final int MAX_ABSENCES = 5;

@@ -28,17 +28,17 @@ public class AgentRegistry {
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
   // The agents of each region, ordered by the time of their last registration.
-  private final Map<RegionId, Map<AgentId, Heard>> regions = new TreeMap<>();
+  private final Map<RegionId, Map<AgentId, LastRegistration>> regions = new TreeMap<>();
 
   /** For a region that was removed, registrations count only after this time. */
   private final Map<RegionId, Instant> admitted = new HashMap<>();
 
-  private final Map<RegionId, Unusable> unusable = new HashMap<>();
+  private final Map<RegionId, UpgradeNeeded> unusable = new HashMap<>();
 
-  private record Unusable(String reason, Instant at) {}
+  private record UpgradeNeeded(String reason, Instant at) {}
 
   /** An agent's last registration, its time, and how long the agent may be silent after it. */
-  public record Heard(AgentRegistered agent, Instant at, Duration silence) {
+  public record LastRegistration(AgentRegistered agent, Instant at, Duration silence) {
     public boolean isAlive(Instant now) {
       return isWithin(silence, now);
     }
@@ -52,20 +52,21 @@ public class AgentRegistry {
     }
   }
 
-  public synchronized void heard(AgentRegistered agent, Instant at) {
+  public synchronized void recordRegistration(AgentRegistered agent, Instant at) {
     unusable.remove(agent.region());
-    Map<AgentId, Heard> known =
+    Map<AgentId, LastRegistration> known =
         regions.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
     boolean isKnown = known.remove(agent.agentId()) != null;
     if (isKnown || hasRoom(known, at)) {
-      known.put(agent.agentId(), new Heard(agent, at, agent.silence()));
+      known.put(agent.agentId(), new LastRegistration(agent, at, agent.silence()));
     }
   }
 
   /** Records a message that this release cannot use. Its region is not offline, but too new. */
-  public synchronized void heardNewer(RegionId region, NewerReleaseException why, Instant at) {
+  public synchronized void recordNewerRelease(
+      RegionId region, NewerReleaseException why, Instant at) {
     String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
-    unusable.put(region, new Unusable(reason, at));
+    unusable.put(region, new UpgradeNeeded(reason, at));
   }
 
   /** Names the release that the region's recent messages need, if it is a newer one. */
@@ -75,14 +76,14 @@ public class AgentRegistry {
         .filter(
             last ->
                 Duration.between(last.at(), now).abs().compareTo(AgentMessage.RESTING_SILENCE) <= 0)
-        .map(Unusable::reason);
+        .map(UpgradeNeeded::reason);
   }
 
-  private static boolean hasRoom(Map<AgentId, Heard> known, Instant now) {
+  private static boolean hasRoom(Map<AgentId, LastRegistration> known, Instant now) {
     if (known.size() < MOST_OF_REGION) {
       return true;
     }
-    Heard longestSilent = known.values().iterator().next();
+    LastRegistration longestSilent = known.values().iterator().next();
     boolean isGone = !longestSilent.isWithin(SILENCE, now) && !longestSilent.isAlive(now);
     if (isGone) {
       known.remove(longestSilent.agent().agentId());
@@ -92,11 +93,13 @@ public class AgentRegistry {
 
   /** Records that an agent does not answer. The mark lasts until its next registration. */
   public synchronized void silentSince(AgentName agent, Instant time) {
-    Map<AgentId, Heard> known = regions.getOrDefault(agent.region(), new HashMap<>());
+    Map<AgentId, LastRegistration> known = regions.getOrDefault(agent.region(), new HashMap<>());
     known.computeIfPresent(
         agent.agentId(),
         (id, heard) ->
-            heard.at().isAfter(time) ? new Heard(heard.agent(), time, heard.silence()) : heard);
+            heard.at().isAfter(time)
+                ? new LastRegistration(heard.agent(), time, heard.silence())
+                : heard);
   }
 
   /**
@@ -104,17 +107,18 @@ public class AgentRegistry {
    *
    * @return whether any resting agent was not called yet
    */
-  public synchronized boolean call(RegionId region, Instant now) {
-    List<Heard> resting =
+  public synchronized boolean recordRollCall(RegionId region, Instant now) {
+    List<LastRegistration> resting =
         of(region).stream()
             .filter(
                 heard -> heard.silence().equals(AgentMessage.RESTING_SILENCE) && heard.isAlive(now))
             .toList();
-    for (Heard heard : resting) {
+    for (LastRegistration heard : resting) {
       Duration silence = Duration.between(heard.at(), now).plus(AgentMessage.SILENCE);
       regions
           .getOrDefault(region, new HashMap<>())
-          .replace(heard.agent().agentId(), new Heard(heard.agent(), heard.at(), silence));
+          .replace(
+              heard.agent().agentId(), new LastRegistration(heard.agent(), heard.at(), silence));
     }
     return !resting.isEmpty();
   }
@@ -143,7 +147,7 @@ public class AgentRegistry {
     return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
   }
 
-  private boolean counts(Heard heard) {
+  private boolean counts(LastRegistration heard) {
     return admits(heard.agent().region(), heard.at());
   }
 
@@ -152,7 +156,7 @@ public class AgentRegistry {
     Optional.ofNullable(regions.get(agent.region())).ifPresent(all -> all.remove(agent.agentId()));
   }
 
-  public synchronized Optional<Heard> find(AgentName agent) {
+  public synchronized Optional<LastRegistration> find(AgentName agent) {
     return Optional.ofNullable(regions.getOrDefault(agent.region(), Map.of()).get(agent.agentId()))
         .filter(this::counts);
   }
@@ -163,7 +167,7 @@ public class AgentRegistry {
   }
 
   /** Lists the region's agents, including silent ones. */
-  public synchronized List<Heard> of(RegionId region) {
+  public synchronized List<LastRegistration> of(RegionId region) {
     return regions.getOrDefault(region, Map.of()).values().stream().filter(this::counts).toList();
   }
 
@@ -171,7 +175,7 @@ public class AgentRegistry {
   public List<AgentRegistered> heardWithin(Duration lately, RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isWithin(lately, now))
-        .map(Heard::agent)
+        .map(LastRegistration::agent)
         .sorted(Comparator.comparing(AgentRegistered::agentId))
         .toList();
   }
@@ -181,7 +185,7 @@ public class AgentRegistry {
     return regions.values().stream()
         .flatMap(agents -> agents.values().stream())
         .filter(this::counts)
-        .map(Heard::agent)
+        .map(LastRegistration::agent)
         .sorted(
             Comparator.comparing(AgentRegistered::agentId).thenComparing(AgentRegistered::region))
         .toList();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A time in which an agent had no contact with the head office, by the site's clock. */
-public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<Quotation> detail) {
+public record AwayPeriod(Cause cause, Instant from, Instant until, Optional<UntrustedText> detail) {
   private static final Instant LAST = Instant.parse("9999-01-01T00:00:00Z");
 
   /** The cause of the absence, as the agent has diagnosed it. */

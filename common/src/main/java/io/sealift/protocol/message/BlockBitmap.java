@@ -21,9 +21,12 @@ public final class BlockBitmap {
     return HexFormat.of().formatHex(bytes);
   }
 
-  /** Parses a bitmap, which must name at least one block of the segment. 
- * @throws MessageFormatException if the text has the wrong length or form, names no block, or names a block outside the segment
- */
+  /**
+   * Parses a bitmap, which must name at least one block of the segment.
+   *
+   * @throws MessageFormatException if the text has the wrong length or form, names no block, or
+   *     names a block outside the segment
+   */
   public static BitSet parse(String text, int blockCount) throws MessageFormatException {
     int expected = bytesFor(blockCount);
     if (!text.matches("[0-9a-fA-F]{%d}".formatted(2 * expected))) {

@@ -4,13 +4,14 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import java.util.Optional;
 
 /**
- * The result of one check of {@code sealift doctor}. Its texts are untrusted, because a site sends them to the head office.
+ * The result of one check of {@code sealift doctor}. Its texts are untrusted, because a site sends
+ * them to the head office.
  *
  * @param check what was checked, as one word such as {@code disk}
  * @param remedy present for a failure
  */
 public record CheckResult(
-    String check, Verdict verdict, Quotation text, Optional<Quotation> remedy) {
+    String check, Verdict verdict, UntrustedText text, Optional<UntrustedText> remedy) {
   /** Whether a check has passed, has failed, or could not run. */
   public enum Verdict {
     OK,
@@ -27,16 +28,16 @@ public record CheckResult(
   }
 
   public static CheckResult ok(String check, String text) {
-    return new CheckResult(check, Verdict.OK, new Quotation(text), Optional.empty());
+    return new CheckResult(check, Verdict.OK, new UntrustedText(text), Optional.empty());
   }
 
   public static CheckResult failed(String check, String text, String remedy) {
     return new CheckResult(
-        check, Verdict.FAILED, new Quotation(text), Optional.of(new Quotation(remedy)));
+        check, Verdict.FAILED, new UntrustedText(text), Optional.of(new UntrustedText(remedy)));
   }
 
   public static CheckResult notChecked(String check, String why) {
-    return new CheckResult(check, Verdict.NOT_CHECKED, new Quotation(why), Optional.empty());
+    return new CheckResult(check, Verdict.NOT_CHECKED, new UntrustedText(why), Optional.empty());
   }
 
   public boolean hasFailed() {

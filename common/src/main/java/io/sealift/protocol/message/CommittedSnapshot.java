@@ -21,7 +21,10 @@ public record CommittedSnapshot(
     String dataSegments,
     long plainBytes,
     long storedBytes) {
-  /** The allowance for metadata in {@link #fits}: the manifest and tables of a tiny disk can exceed its data. */
+  /**
+   * The allowance for metadata in {@link #fits}: the manifest and tables of a tiny disk can exceed
+   * its data.
+   */
   private static final long SPARE_BYTES = 16 << 20;
 
   public CommittedSnapshot {

@@ -1,6 +1,7 @@
 package io.sealift.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.ClusterId;
@@ -9,7 +10,6 @@ import io.sealift.model.IdFormat;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ReleaseNumber;
 import java.time.Duration;
@@ -61,13 +61,20 @@ public sealed interface DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "ticket-key/";
 
-    /** A coordinator's ticket key is removed if it stays silent for this many announcements of another coordinator. */
+    /**
+     * A coordinator's ticket key is removed if it stays silent for this many announcements of
+     * another coordinator.
+     */
     public static final int MISSED_ANNOUNCEMENTS = 6;
 
-    /** Returns a copy with the wall-clock time and the confirmed time. Redundant times are left out, so that the usual message stays small. */
+    /**
+     * Returns a copy with the wall-clock time and the confirmed time. Redundant times are left out,
+     * so that the usual message stays small.
+     */
     public TicketKey with(Instant now, Instant sure) {
-      Optional<Instant> wall = Duration.between(at, now).abs().toSeconds() > 0 ? Optional.of(now) : Optional.empty();
-Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(sure);
+      Optional<Instant> wall =
+          Duration.between(at, now).abs().toSeconds() > 0 ? Optional.of(now) : Optional.empty();
+      Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(sure);
       return new TicketKey(coordinatorId, publicKey, at, wall, differing, release);
     }
 
@@ -93,7 +100,7 @@ Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(
    * A right was withdrawn, so agents refuse every ticket that needs it. The record is removed when
    * the right is restored, or when the last ticket that may need it has expired.
    */
-  record RightWithdrawn(Right right) implements DirectiveMessage {
+  record RightWithdrawn(AccessRight right) implements DirectiveMessage {
     /** The prefix of the keys of these records. */
     public static final String KIND = "withdrawn/";
 
@@ -102,7 +109,7 @@ Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(
       return key(right);
     }
 
-    public static String key(Right right) {
+    public static String key(AccessRight right) {
       return KIND + right;
     }
   }
@@ -199,10 +206,10 @@ Optional<Instant> differing = sure.equals(now) ? Optional.empty() : Optional.of(
     /** Returns the agent that a record's key names; empty for the keys of other directives. */
     public static Optional<AgentName> agentOf(String key) {
       if (!key.matches(KIND + IdFormat.NAME + "/" + IdFormat.NAME)) {
-return Optional.empty();
-}
-String[] parts = key.split("/", -1);
-return Optional.of(new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
+        return Optional.empty();
+      }
+      String[] parts = key.split("/", -1);
+      return Optional.of(new AgentName(new RegionId(parts[1]), new AgentId(parts[2])));
     }
   }
 

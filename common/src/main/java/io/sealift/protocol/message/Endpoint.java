@@ -21,7 +21,10 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Whether the host is valid in a URL. Callers build URLs from hosts that a site has chosen, and that must not throw. */
+  /**
+   * Whether the host is valid in a URL. Callers build URLs from hosts that a site has chosen, and
+   * that must not throw.
+   */
   private static boolean fitsUrl(String host) {
     try {
       return new URI("https://" + host).getHost() != null;
@@ -30,7 +33,10 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Creates an endpoint, and also accepts an IPv6 address without brackets. Its zone id is dropped, because it means nothing to other machines. */
+  /**
+   * Creates an endpoint, and also accepts an IPv6 address without brackets. Its zone id is dropped,
+   * because it means nothing to other machines.
+   */
   public static Endpoint of(String host, int port) {
     return new Endpoint(inUrl(host), port);
   }
@@ -41,9 +47,11 @@ public record Endpoint(String host, int port) {
     return needsBrackets ? "[" + host.replaceFirst("%.*", "") + "]" : host;
   }
 
-/** Parses {@code host:port}.
- * @throws IllegalArgumentException if the text has another form, or an invalid host or port
- */
+  /**
+   * Parses {@code host:port}.
+   *
+   * @throws IllegalArgumentException if the text has another form, or an invalid host or port
+   */
   @JsonCreator
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');

@@ -23,7 +23,7 @@ public record FoundSnapshot(
     Optional<AccountId> keyOwner,
     CommittedSnapshot committed,
     CatalogText catalog,
-    Optional<Quotation> damage) {
+    Optional<UntrustedText> damage) {
   public FoundSnapshot {
     if (!prepared.snapshotId().equals(committed.snapshotId())) {
       throw new IllegalArgumentException("a manifest must describe one snapshot");

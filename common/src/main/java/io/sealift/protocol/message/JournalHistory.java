@@ -4,12 +4,17 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The terms that have led to the journal's present position, like Kafka's list of leader epochs. Sites, the engine and coordinators all detect lost decisions with {@link #lacks}, so a site refuses a view exactly when it can prove a loss.
+ * The terms that have led to the journal's present position, like Kafka's list of leader epochs.
+ * Sites, the engine and coordinators all detect lost decisions with {@link #lacks}, so a site
+ * refuses a view exactly when it can prove a loss.
  *
  * @param earlier the ended terms, the oldest first
  */
 public record JournalHistory(JournalPosition end, List<Term> earlier) {
-  /** The most terms that a history keeps. Older ones are dropped, because each view carries the whole list. */
+  /**
+   * The most terms that a history keeps. Older ones are dropped, because each view carries the
+   * whole list.
+   */
   public static final int MOST_TERMS = 100;
 
   /** The time in which one coordinator owned the engine, and its last revision. */
@@ -21,7 +26,8 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   }
 
   /**
-   * Whether the position has decisions that this history does not have. Positions from before a restore never count, because the restore has already dealt with their loss.
+   * Whether the position has decisions that this history does not have. Positions from before a
+   * restore never count, because the restore has already dealt with their loss.
    */
   public boolean lacks(JournalPosition seen) {
     if (seen.journal() != end.journal()) {

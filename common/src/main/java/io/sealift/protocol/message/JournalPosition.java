@@ -28,9 +28,10 @@ public record JournalPosition(long journal, String term, long revision) {
   /** Reads what {@link #text} writes. Empty for any other text. */
   public static Optional<JournalPosition> parse(String text) {
     if (!text.matches("-?\\d{1,18}:[a-z0-9]{0,20}:\\d{1,18}")) {
-return Optional.empty();
-}
-String[] parts = text.split(":", -1);
-return Optional.of(new JournalPosition(Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2])));
+      return Optional.empty();
+    }
+    String[] parts = text.split(":", -1);
+    return Optional.of(
+        new JournalPosition(Long.parseLong(parts[0]), parts[1], Long.parseLong(parts[2])));
   }
 }

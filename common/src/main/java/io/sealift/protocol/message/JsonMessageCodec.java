@@ -105,18 +105,20 @@ public final class JsonMessageCodec<M> {
     } catch (NewerReleaseException e) {
       throw new MessageFormatException(String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
-      throw new MessageFormatException(JsonProblem.explain(e), e);
+      throw new MessageFormatException(JsonErrorMessages.explain(e), e);
     }
   }
 
-  /** Reads some fields of a message that needs a newer release, in order to answer its sender. 
- * @throws MessageFormatException if even these fields cannot be read
- */
+  /**
+   * Reads some fields of a message that needs a newer release, in order to answer its sender.
+   *
+   * @throws MessageFormatException if even these fields cannot be read
+   */
   public static <T> T outline(byte[] bytes, Class<T> fields) throws MessageFormatException {
     try {
       return StrictJson.readLenient(new String(bytes, StandardCharsets.UTF_8), fields);
     } catch (IOException e) {
-      throw new MessageFormatException(JsonProblem.explain(e), e);
+      throw new MessageFormatException(JsonErrorMessages.explain(e), e);
     }
   }
 

@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * Describes a key, without the key itself. {@code owner} is empty for the region's own keys.
  *
- * @param version the newest version, from 1. Only the newest version encrypts, but all versions decrypt
+ * @param version the newest version, from 1. Only the newest version encrypts, but all versions
+ *     decrypt
  * @param rotation absent for a key with one version and no automatic rotation
  * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
  *     ring is older. An automatic rotation does not count
@@ -33,7 +34,7 @@ public record KeyDescription(
   public static final int MAX_DESCRIPTION = 8_192;
 
   public KeyDescription {
-    description = ForeignText.of(description, MAX_DESCRIPTION);
+    description = TextSanitizer.of(description, MAX_DESCRIPTION);
   }
 
   /** Returns the same key with the versions of {@code other}, if that description has more. */
@@ -54,7 +55,9 @@ public record KeyDescription(
   }
 
   /**
-   * Merges this description with an older one from a backup. If either shows the key as unusable, the result does too. A deletion that only the backup shows was cancelled later, so the key is then only disabled.
+   * Merges this description with an older one from a backup. If either shows the key as unusable,
+   * the result does too. A deletion that only the backup shows was cancelled later, so the key is
+   * then only disabled.
    */
   public KeyDescription reconciledWith(KeyDescription older) {
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED

@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param problem why the keys cannot be used now, such as a sealed Vault; absent while they work
  */
-public record KeyProtection(Kind kind, Optional<Quotation> problem) {
+public record KeyProtection(Kind kind, Optional<UntrustedText> problem) {
   /** The default protection, without a problem. */
   public static final KeyProtection DEFAULT =
       new KeyProtection(Kind.PASSWORD_FILE, Optional.empty());

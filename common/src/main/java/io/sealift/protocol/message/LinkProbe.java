@@ -18,14 +18,14 @@ public record LinkProbe(
     RegionId source,
     String certificateSha256,
     Endpoint address,
-    Optional<Quotation> problem,
+    Optional<UntrustedText> problem,
     long roundTripMicros,
     Optional<Long> bytesPerSecond) {
   /** The time between two probes of an open link that copies use. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   public LinkProbe {
-    problem = problem.map(why -> new Quotation(ForeignText.of(why.text(), 200)));
+    problem = problem.map(why -> new UntrustedText(TextSanitizer.of(why.text(), 200)));
     certificateSha256 = "%.64s".formatted(certificateSha256);
   }
 

@@ -16,6 +16,6 @@ import java.util.Optional;
 public record ManifestProblem(
     SnapshotId snapshotId,
     FailureCode code,
-    Quotation reason,
+    UntrustedText reason,
     Optional<KeyId> keyId,
     Optional<Integer> keyVersion) {}

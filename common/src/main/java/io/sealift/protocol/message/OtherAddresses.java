@@ -44,7 +44,10 @@ public record OtherAddresses(
     }
   }
 
-  /** Whether other machines can use the address: it is no loopback, wildcard, link-local or multicast address. */
+  /**
+   * Whether other machines can use the address: it is no loopback, wildcard, link-local or
+   * multicast address.
+   */
   public static boolean isUsable(InetAddress address) {
     return !address.isLoopbackAddress()
         && !address.isAnyLocalAddress()

@@ -30,9 +30,12 @@ public final class PeerJson {
 
   private PeerJson() {}
 
-  /** Reads one value, and ignores its unknown fields. 
- * @throws NewerReleaseException if the value needs a newer release, or has an unknown type or constant
- */
+  /**
+   * Reads one value, and ignores its unknown fields.
+   *
+   * @throws NewerReleaseException if the value needs a newer release, or has an unknown type or
+   *     constant
+   */
   public static <T> T read(byte[] json, Class<T> type) throws IOException {
     return type.cast(read(json, StrictJson.lenient(type)));
   }
@@ -56,14 +59,22 @@ public final class PeerJson {
     }
   }
 
-  /** Reads a value, and refuses unknown fields. Use it if a field could restrict a right, or if the value is written back.
- * @throws NewerReleaseException if the value needs a newer release, or has an unknown field, type or constant */
+  /**
+   * Reads a value, and refuses unknown fields. Use it if a field could restrict a right, or if the
+   * value is written back.
+   *
+   * @throws NewerReleaseException if the value needs a newer release, or has an unknown field, type
+   *     or constant
+   */
   public static <T> T readWhole(byte[] json, Class<T> type) throws IOException {
     return type.cast(read(json, StrictJson.mapper().readerFor(type)));
   }
 
-  /** Checks the field {@link #NEEDS_RELEASE} of a JSON object.
- * @throws NewerReleaseException if it names a newer release than this program, or no valid one */
+  /**
+   * Checks the field {@link #NEEDS_RELEASE} of a JSON object.
+   *
+   * @throws NewerReleaseException if it names a newer release than this program, or no valid one
+   */
   public static void requireRelease(byte[] json) throws IOException {
     // Nearly no text has the field, and this search costs much less than a second parse.
     if (!new String(json, StandardCharsets.ISO_8859_1).contains(NEEDS_RELEASE)) {

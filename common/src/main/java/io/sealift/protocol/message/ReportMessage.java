@@ -22,7 +22,7 @@ public sealed interface ReportMessage extends RegionMessage {
   /** A report about one attempt at a task. */
   sealed interface AttemptReport extends ReportMessage {
     /** The task as it was published. */
-    TaskHead head();
+    TaskHeader head();
 
     AttemptId attempt();
 
@@ -49,7 +49,7 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /** An attempt that has not ended. {@code bytesDone} counts plain bytes. */
-  record RunningAttempt(TaskHead head, AttemptId attempt, long bytesDone) {
+  record RunningAttempt(TaskHeader head, AttemptId attempt, long bytesDone) {
     public RunningAttempt {
       if (bytesDone < 0) {
         throw new IllegalArgumentException("bytes done must be 0 or more: " + bytesDone);
@@ -59,12 +59,12 @@ public sealed interface ReportMessage extends RegionMessage {
 
   /** The attempt failed. {@code reason} is one line for users, without secrets. */
   record AttemptFailed(
-      TaskHead head, AttemptId attempt, AgentId agentId, FailureCode code, Quotation reason)
+      TaskHeader head, AttemptId attempt, AgentId agentId, FailureCode code, UntrustedText reason)
       implements AttemptReport {}
 
   /** Preflight succeeded. */
   record TargetPrepared(
-      TaskHead head, AttemptId attempt, AgentId agentId, List<PreparedSnapshot> snapshots)
+      TaskHeader head, AttemptId attempt, AgentId agentId, List<PreparedSnapshot> snapshots)
       implements AttemptReport {
     public TargetPrepared {
       snapshots = List.copyOf(snapshots);
@@ -79,7 +79,7 @@ public sealed interface ReportMessage extends RegionMessage {
    * @param times how long the stages of the attempt took; only for copied segments
    */
   record SegmentSealed(
-      TaskHead head,
+      TaskHeader head,
       AttemptId attempt,
       AgentId agentId,
       SnapshotId snapshotId,
@@ -95,7 +95,7 @@ public sealed interface ReportMessage extends RegionMessage {
 
     /** The report of an import, for which all plain bytes were received. */
     public SegmentSealed(
-        TaskHead head,
+        TaskHeader head,
         AttemptId attempt,
         AgentId agentId,
         SnapshotId snapshotId,
@@ -106,7 +106,7 @@ public sealed interface ReportMessage extends RegionMessage {
 
   /** The manifests of all the target's snapshots are durable. */
   record TargetCommitted(
-      TaskHead head, AttemptId attempt, AgentId agentId, List<CommittedSnapshot> snapshots)
+      TaskHeader head, AttemptId attempt, AgentId agentId, List<CommittedSnapshot> snapshots)
       implements AttemptReport {
     public TargetCommitted {
       snapshots = List.copyOf(snapshots);
@@ -115,7 +115,7 @@ public sealed interface ReportMessage extends RegionMessage {
 
   /** The store no longer holds anything of these snapshots. */
   record SnapshotsDeleted(
-      TaskHead head, AttemptId attempt, AgentId agentId, List<SnapshotId> snapshots)
+      TaskHeader head, AttemptId attempt, AgentId agentId, List<SnapshotId> snapshots)
       implements AttemptReport {
     public SnapshotsDeleted {
       snapshots = List.copyOf(snapshots);
@@ -124,7 +124,7 @@ public sealed interface ReportMessage extends RegionMessage {
 
   /** The check has ended. A snapshot without a problem is intact. */
   record SnapshotsVerified(
-      TaskHead head,
+      TaskHeader head,
       AttemptId attempt,
       AgentId agentId,
       long blocks,
@@ -142,7 +142,7 @@ public sealed interface ReportMessage extends RegionMessage {
    * The described state of the key is durable. Also sent for keys that a region creates by itself,
    * with a task id from the agent.
    */
-  record KeyChanged(TaskHead head, AttemptId attempt, AgentId agentId, KeyDescription key)
+  record KeyChanged(TaskHeader head, AttemptId attempt, AgentId agentId, KeyDescription key)
       implements AttemptReport {}
 
   /**
@@ -154,7 +154,7 @@ public sealed interface ReportMessage extends RegionMessage {
    *     one and the last one of this page
    */
   record ManifestPage(
-      TaskHead head,
+      TaskHeader head,
       AttemptId attempt,
       AgentId agentId,
       Optional<SnapshotId> after,
@@ -174,7 +174,8 @@ public sealed interface ReportMessage extends RegionMessage {
    *
    * @param last the last snapshot in the store
    */
-  record ManifestsRead(TaskHead head, AttemptId attempt, AgentId agentId, Optional<SnapshotId> last)
+  record ManifestsRead(
+      TaskHeader head, AttemptId attempt, AgentId agentId, Optional<SnapshotId> last)
       implements AttemptReport {}
 
   /**
@@ -191,7 +192,9 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * Proves that a version number was used: an entry of the site's view that mentions a higher version, for example a deleted one. That number may be in no manifest, so the agent sends these entries before {@link ManifestsRead}.
+   * Proves that a version number was used: an entry of the site's view that mentions a higher
+   * version, for example a deleted one. That number may be in no manifest, so the agent sends these
+   * entries before {@link ManifestsRead}.
    *
    * @param entry the text of a signed image
    */
@@ -227,13 +230,13 @@ public sealed interface ReportMessage extends RegionMessage {
       RegionId region,
       Optional<Instant> givenUpAt,
       Optional<KeyRingFindings> ring,
-      Optional<Quotation> problem,
+      Optional<UntrustedText> problem,
       boolean stopping,
       Optional<String> backupSigner,
       boolean hasSnapshots)
       implements ReportMessage, ReportMessageKeyRingCheckedBuilder.With {
     public KeyRingChecked {
-      backupSigner = backupSigner.map(key -> ForeignText.of(key, 100));
+      backupSigner = backupSigner.map(key -> TextSanitizer.of(key, 100));
     }
   }
 }

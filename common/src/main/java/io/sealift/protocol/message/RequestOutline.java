@@ -18,7 +18,10 @@ public record RequestOutline(boolean cancels, Optional<RequestToken> token) {
 
   private static final RequestOutline NOTHING = new RequestOutline(false, Optional.empty());
 
-  /** Reads the outline of a record's value. It is empty if the value is not a JSON object, or is too large. */
+  /**
+   * Reads the outline of a record's value. It is empty if the value is not a JSON object, or is too
+   * large.
+   */
   public static RequestOutline of(byte[] value) {
     if (value.length > MAX_BYTES) {
       return NOTHING;

@@ -21,7 +21,10 @@ public record SegmentReceipt(
     long plainBytes,
     long storedBytes,
     String digest) {
-  /** The limit for reported sizes: twice the largest segment. It keeps an untrusted region from overflowing their sums. */
+  /**
+   * The limit for reported sizes: twice the largest segment. It keeps an untrusted region from
+   * overflowing their sums.
+   */
   static final long MAX_BYTES = 32L << 30;
 
   public SegmentReceipt {

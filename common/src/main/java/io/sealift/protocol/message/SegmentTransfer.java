@@ -18,7 +18,7 @@ public final class SegmentTransfer {
    * @param transfer how the agent asks for blocks, and whether it may send them compressed. By
    *     default, {@code FULL}
    */
-  public record Start(String key, Optional<Transfer> transfer) {
+  public record Start(String key, Optional<TransferMode> transfer) {
     // Omits the key, which must not be logged.
     @Override
     public String toString() {

@@ -8,7 +8,7 @@ public record SignedPosition(JournalPosition position, String signature) {
   private static final int MAX_CHARACTERS = 128;
 
   public SignedPosition {
-    if (signature.length() > MAX_CHARACTERS || !ForeignText.isPrintable(signature)) {
+    if (signature.length() > MAX_CHARACTERS || !TextSanitizer.isPrintable(signature)) {
       throw new IllegalArgumentException("a signature has at most 128 characters, all printable");
     }
   }

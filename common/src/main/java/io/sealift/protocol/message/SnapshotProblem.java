@@ -9,4 +9,4 @@ import io.sealift.model.SnapshotId;
  *     be checked, for example because its key is disabled
  * @param reason one line for users
  */
-public record SnapshotProblem(SnapshotId snapshotId, boolean damage, Quotation reason) {}
+public record SnapshotProblem(SnapshotId snapshotId, boolean damage, UntrustedText reason) {}

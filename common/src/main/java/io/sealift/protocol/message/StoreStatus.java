@@ -14,8 +14,8 @@ import java.util.Optional;
 public record StoreStatus(
     Kind kind,
     String location,
-    Optional<Quotation> singleAgentReason,
-    Optional<Quotation> problem,
+    Optional<UntrustedText> singleAgentReason,
+    Optional<UntrustedText> problem,
     Optional<WriteProblem> writeProblem) {
   /** A store without a known size reports this as its free and its total bytes: 1 PiB. */
   public static final long UNLIMITED_BYTES = 1L << 50;
@@ -30,7 +30,7 @@ public record StoreStatus(
   }
 
   public StoreStatus {
-    location = ForeignText.of(location);
+    location = TextSanitizer.of(location);
   }
 
   /** The status of a healthy store in a directory. */

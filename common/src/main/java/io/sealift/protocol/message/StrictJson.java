@@ -45,7 +45,10 @@ import org.jspecify.annotations.Nullable;
 public final class StrictJson {
   static final int MAX_DEPTH = 32;
 
-  /** The limit for one JSON string. The longest real one has 12.2 MiB: the hashes of a full disk of 32 TiB. */
+  /**
+   * The limit for one JSON string. The longest real one has 12.2 MiB: the hashes of a full disk of
+   * 32 TiB.
+   */
   private static final int MAX_STRING_CHARACTERS = 16 << 20;
 
   private static final JsonMapper MAPPER = build();
@@ -73,9 +76,12 @@ public final class StrictJson {
     return present(MAPPER.readValue(json, type), type);
   }
 
-  /** Like {@link #read}, but {@link #lenient}. 
- * @throws JsonProcessingException if the JSON is malformed, is {@code null}, or does not fit the type
- */
+  /**
+   * Like {@link #read}, but {@link #lenient}.
+   *
+   * @throws JsonProcessingException if the JSON is malformed, is {@code null}, or does not fit the
+   *     type
+   */
   public static <T> T readLenient(String json, Class<T> type) throws JsonProcessingException {
     return present(lenient(type).readValue(json), type);
   }
@@ -87,7 +93,10 @@ public final class StrictJson {
     return value;
   }
 
-  /** Serializes one of this program's own types. A failure is a defect, so the exception is unchecked. */
+  /**
+   * Serializes one of this program's own types. A failure is a defect, so the exception is
+   * unchecked.
+   */
   public static byte[] bytes(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -111,7 +120,7 @@ public final class StrictJson {
             .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
             .addModule(new Jdk8Module())
             .addModule(new JavaTimeModule())
-            .addModule(RecentValues.module())
+            .addModule(InterningDeserializer.module())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -147,7 +156,10 @@ public final class StrictJson {
         .flatMap(type -> type.isSealed() ? typesOf(type) : Stream.of(type));
   }
 
-  /** Returns the JSON type name of a sealed interface's subtype: {@code CopySegment} is {@code copy-segment}. */
+  /**
+   * Returns the JSON type name of a sealed interface's subtype: {@code CopySegment} is {@code
+   * copy-segment}.
+   */
   public static String nameOf(Class<?> type) {
     @Nullable JsonTypeName given = type.getAnnotation(JsonTypeName.class);
     return given == null
@@ -155,7 +167,10 @@ public final class StrictJson {
         : given.value();
   }
 
-  /** Derives required fields, subtypes and type names from the Java declarations, so that they need no Jackson annotations. */
+  /**
+   * Derives required fields, subtypes and type names from the Java declarations, so that they need
+   * no Jackson annotations.
+   */
   private static final class Annotations extends JacksonAnnotationIntrospector {
     /** Requires every parameter of a constructor, unless it is an {@link Optional}. */
     @Override

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface TaskMessage {
-  TaskHead head();
+  TaskHeader head();
 
   /**
    * Preflight: check the key, the space and the source, and create the snapshots' directories and
@@ -27,7 +27,7 @@ public sealed interface TaskMessage {
    *     an import
    */
   record PrepareTarget(
-      TaskHead head,
+      TaskHeader head,
       AccountId account,
       KeyReference key,
       long spaceBytes,
@@ -57,14 +57,14 @@ public sealed interface TaskMessage {
    */
   @RecordBuilder
   record CopySegment(
-      TaskHead head,
+      TaskHeader head,
       SnapshotPlan snapshot,
       PreparedSnapshot prepared,
       int segment,
       String sourceDigest,
       String pullTicket,
       String grantTicket,
-      Transfer transfer,
+      TransferMode transfer,
       Optional<SnapshotId> base,
       Optional<Patch> patch)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
@@ -90,7 +90,7 @@ public sealed interface TaskMessage {
   record Patch(boolean sourceHasBase, boolean isPassedOn) {}
 
   /** Write the manifests of all the target's snapshots. */
-  record CommitTarget(TaskHead head, List<SnapshotCommit> snapshots) implements TaskMessage {
+  record CommitTarget(TaskHeader head, List<SnapshotCommit> snapshots) implements TaskMessage {
     public CommitTarget {
       snapshots = List.copyOf(snapshots);
     }
@@ -101,7 +101,7 @@ public sealed interface TaskMessage {
    *
    * @param unfinished those of them that must stay if they have a manifest
    */
-  record DeleteSnapshots(TaskHead head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
+  record DeleteSnapshots(TaskHeader head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
       implements TaskMessage {
     public DeleteSnapshots {
       snapshots = List.copyOf(snapshots);
@@ -115,7 +115,7 @@ public sealed interface TaskMessage {
    * @param maxBytesPerSecond absent for no limit
    */
   record VerifySnapshots(
-      TaskHead head, List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond)
+      TaskHeader head, List<SnapshotCheck> snapshots, Optional<Long> maxBytesPerSecond)
       implements TaskMessage {
     public VerifySnapshots {
       snapshots = List.copyOf(snapshots);
@@ -131,7 +131,7 @@ public sealed interface TaskMessage {
    *     automatic rotations; absent for none
    */
   record ChangeKey(
-      TaskHead head,
+      TaskHeader head,
       KeyAction action,
       KeyId keyId,
       AccountId account,
@@ -146,7 +146,7 @@ public sealed interface TaskMessage {
    *
    * @param after the last snapshot that was already reported
    */
-  record ReadManifests(TaskHead head, Optional<SnapshotId> after) implements TaskMessage {}
+  record ReadManifests(TaskHeader head, Optional<SnapshotId> after) implements TaskMessage {}
 
   /**
    * A task that only a newer release can do. It is never written.
@@ -154,7 +154,7 @@ public sealed interface TaskMessage {
    * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
    */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
-  record UnknownTask(TaskHead head, String needs) implements TaskMessage {}
+  record UnknownTask(TaskHeader head, String needs) implements TaskMessage {}
 
   /** What {@link ChangeKey} does. */
   enum KeyAction {

@@ -11,9 +11,10 @@ public final class UnknownFields {
 
   /**
    * Returns the JSON of the value, with the unknown fields of the older text. If a field's value
-   * changes, the unknown fields inside it are dropped, because they describe the older value. 
- * @throws IOException if the older text is malformed, or needs a newer release
- */
+   * changes, the unknown fields inside it are dropped, because they describe the older value.
+   *
+   * @throws IOException if the older text is malformed, or needs a newer release
+   */
   public static byte[] keep(byte[] older, Record value) throws IOException {
     JsonNode known = StrictJson.mapper().valueToTree(PeerJson.read(older, value.getClass()));
     ObjectNode changed = StrictJson.mapper().valueToTree(value);

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import io.sealift.model.WriteRefusal;
 
 /**
- * Where and why an agent cannot write. It has no free text, so the cause can also appear in metrics and chat messages, which never show a site's untrusted text.
+ * Where and why an agent cannot write. It has no free text, so the cause can also appear in metrics
+ * and chat messages, which never show a site's untrusted text.
  */
 public record WriteProblem(Target target, WriteRefusal cause) {
   /** The places that an agent writes, the most important first. They may share one disk. */

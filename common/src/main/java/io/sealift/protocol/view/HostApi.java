@@ -6,7 +6,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TextVerifier;
@@ -23,7 +23,7 @@ import java.util.UUID;
 public final class HostApi {
   public static final ApiRoute<Empty, Greeting> GREET =
       ApiRoute.get("/v1/site/greeting", Greeting.class);
-  public static final ApiRoute<ImageChoice, SiteImages> FIND_IMAGES =
+  public static final ApiRoute<ImageSelector, SiteImages> FIND_IMAGES =
       ApiRoute.post("/v1/site/images", SiteImages.class);
   public static final ApiRoute<NewDiskKey, DiskPassphrase> CREATE_DISK_KEY =
       ApiRoute.post("/v1/site/disk-keys", DiskPassphrase.class);
@@ -31,7 +31,9 @@ public final class HostApi {
       ApiRoute.post("/v1/site/disk-keys/unwrap", DiskPassphrase.class);
 
   /**
-   * The response by which a host authenticates an agent. The agent's certificate is new at each start, and its dates mean nothing at a site with a wrong clock. So the agent signs it with its long-term key, which hosts have saved.
+   * The response by which a host authenticates an agent. The agent's certificate is new at each
+   * start, and its dates mean nothing at a site with a wrong clock. So the agent signs it with its
+   * long-term key, which hosts have saved.
    *
    * @param challenge for a proof, which this agent accepts for 30 minutes. A host signs it only if
    *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
@@ -41,11 +43,14 @@ public final class HostApi {
       String certificateSha256,
       String signature,
       String challenge,
-      Optional<Alone> alone,
+      Optional<OfflineStatus> alone,
       Optional<Integer> blockPort) {
     private static final String PURPOSE = "sealift/1/agent-certificate";
 
-    /** Returns a copy that names the block port, so that the doctor can check that port without a transfer. */
+    /**
+     * Returns a copy that names the block port, so that the doctor can check that port without a
+     * transfer.
+     */
     public Greeting withBlockPort(int port) {
       return new Greeting(certificateSha256, signature, challenge, alone, Optional.of(port));
     }
@@ -54,7 +59,10 @@ public final class HostApi {
       return agent.sign(PURPOSE, region + "\n" + certificateSha256);
     }
 
-    /** Whether the agent with this long-term key has signed this greeting. False for a malformed key. */
+    /**
+     * Whether the agent with this long-term key has signed this greeting. False for a malformed
+     * key.
+     */
     public boolean isOf(RegionId region, String agentKey) {
       try {
         return TextVerifier.of(List.of(agentKey))
@@ -70,21 +78,22 @@ public final class HostApi {
    *
    * @param since when it last heard one, by the coordinator's clock
    */
-  public record Alone(Instant since) {}
+  public record OfflineStatus(Instant since) {}
 
   /**
    * Selects images by name or id. With neither, it selects all images that the access key may see.
    *
    * @param name the name of the versions, of any owner
    */
-  public record ImageChoice(Optional<String> name, Optional<ImageId> imageId) {}
+  public record ImageSelector(Optional<String> name, Optional<ImageId> imageId) {}
 
   /**
    * The images that match.
    *
-   * @param transfer as in {@link HostKey}
+   * @param transfer as in {@link HostAccessKey}
    */
-  public record SiteImages(List<SignedImage> images, String transfer, Optional<Alone> alone) {}
+  public record SiteImages(
+      List<SignedImage> images, String transfer, Optional<OfflineStatus> alone) {}
 
   /**
    * Asks for the passphrase of a new disk. The image need not be at the site yet.
@@ -109,7 +118,7 @@ public final class HostApi {
    */
   public record DiskPassphrase(String passphrase, String keyName, DiskKey wrapped) {
     public DiskPassphrase {
-      keyName = Quotation.value(keyName);
+      keyName = UntrustedText.value(keyName);
     }
 
     @Override

@@ -22,7 +22,9 @@ public record HostProof(String accessKeyId, String challenge, String signature) 
   private static final Pattern FORM =
       Pattern.compile(PREFIX + "([^: ]{1,128}):([A-Za-z0-9._-]{1,200}):([^: ]{1,128})");
 
-  /** Returns the public key that is derived from an access key's secret. Sites get only this key. */
+  /**
+   * Returns the public key that is derived from an access key's secret. Sites get only this key.
+   */
   public static String publicKeyOf(String secret) {
     return signer(secret).verifier().encoded().get(0);
   }
@@ -44,15 +46,20 @@ public record HostProof(String accessKeyId, String challenge, String signature) 
   /** Reads the result of {@link #text}. Empty for any other text, such as a ticket. */
   public static Optional<HostProof> parse(String text) {
     Matcher parts = FORM.matcher(text);
-return parts.matches() ? Optional.of(new HostProof(parts.group(1), parts.group(2), parts.group(3))) : Optional.empty();
+    return parts.matches()
+        ? Optional.of(new HostProof(parts.group(1), parts.group(2), parts.group(3)))
+        : Optional.empty();
   }
 
   public String text() {
     return PREFIX + String.join(":", accessKeyId, challenge, signature);
   }
 
-  /** Whether this access key has signed the proof for this region. The agent must also check that the challenge is its own, and recent. */
-  public boolean isSignedBy(HostKey key, RegionId region) {
+  /**
+   * Whether this access key has signed the proof for this region. The agent must also check that
+   * the challenge is its own, and recent.
+   */
+  public boolean isSignedBy(HostAccessKey key, RegionId region) {
     return TextVerifier.of(List.of(key.publicKey()))
         .verifies(PURPOSE, region + "\n" + challenge, signature);
   }

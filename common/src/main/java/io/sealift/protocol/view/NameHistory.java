@@ -3,7 +3,9 @@ package io.sealift.protocol.view;
 import java.util.List;
 
 /**
- * The withdrawals and rollbacks of an image name, for hosts that follow it. Only the signed entry of a region's latest version has them, because an agent could otherwise mix entries from different times.
+ * The withdrawals and rollbacks of an image name, for hosts that follow it. Only the signed entry
+ * of a region's latest version has them, because an agent could otherwise mix entries from
+ * different times.
  *
  * @param stamp of the last decision
  * @param withdrawn the numbers of the withdrawn versions, also of deleted ones

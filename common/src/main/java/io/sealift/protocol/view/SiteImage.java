@@ -3,7 +3,7 @@ package io.sealift.protocol.view;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.StrictJson;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public record SiteImage(
     ImageJson image,
     List<SnapshotGeometry> geometries,
-    Open<VersionJson.VersionState> state,
+    OpenEnum<VersionJson.VersionState> state,
     boolean latest,
     Optional<String> notice,
     List<Integer> releasedLater,

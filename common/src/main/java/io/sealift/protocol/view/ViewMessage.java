@@ -39,18 +39,18 @@ public sealed interface ViewMessage {
   record ViewPage(
       int number,
       String id,
-      List<HostKey> accessKeys,
+      List<HostAccessKey> accessKeys,
       List<KeyJson> keys,
-      List<SharedText> images,
+      List<ImageWithReaders> images,
       Optional<List<SignedRevocations>> revocations)
       implements ViewMessage {
     /** A page without revocations. */
     public ViewPage(
         int number,
         String id,
-        List<HostKey> accessKeys,
+        List<HostAccessKey> accessKeys,
         List<KeyJson> keys,
-        List<SharedText> images) {
+        List<ImageWithReaders> images) {
       this(number, id, accessKeys, keys, images, Optional.empty());
     }
 
@@ -72,7 +72,10 @@ public sealed interface ViewMessage {
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
-    /** Hashes the agent id into 4,096 record keys, so that a site cannot fill the topic with invented ids. An agent that misses its grant claims again. */
+    /**
+     * Hashes the agent id into 4,096 record keys, so that a site cannot fill the topic with
+     * invented ids. An agent that misses its grant claims again.
+     */
     @Override
     public String key() {
       return (heldAt.isEmpty() ? "grant/" : "refusal/") + (agentId.value().hashCode() & 0xfff);
@@ -132,7 +135,7 @@ public sealed interface ViewMessage {
   }
 
   /** An image as some accounts see it. Its owner sees more than the accounts that share it. */
-  record SharedText(List<AccountId> readers, SignedImage image) {}
+  record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
 
   /**
    * Commits a view, which consists of the pages with these ids. All other pages are empty.

@@ -14,9 +14,11 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     }
   }
 
-  /** Reads a whole number with the unit B, KiB, MiB, GiB or TiB. 
- * @throws IllegalArgumentException if the text has another form, or the size is too large
- */
+  /**
+   * Reads a whole number with the unit B, KiB, MiB, GiB or TiB.
+   *
+   * @throws IllegalArgumentException if the text has another form, or the size is too large
+   */
   public static ByteSize parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {

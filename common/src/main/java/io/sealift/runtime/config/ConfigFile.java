@@ -1,7 +1,7 @@
 package io.sealift.runtime.config;
 
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
@@ -58,7 +58,7 @@ final class ConfigFile {
     if (!Files.isRegularFile(file)) {
       throw new IOException(Directories.whyNoFile(file));
     }
-    RootPaths.requireSafeContent(file);
+    RootPathChecks.requireSafeContent(file);
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("is larger than 256 KiB");
     }

@@ -1,7 +1,7 @@
 package io.sealift.runtime.config;
 
 import io.sealift.model.release.ProgramRelease;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,11 +34,11 @@ public final class ConfigReader {
       Pattern.compile("\\w+_(SERVICE_(HOST|PORT)|PORT)(_\\w+)?");
 
   private final List<ConfigKey<?>> declared;
-  private final Optional<OpenKeys> openKeys;
+  private final Optional<PassThroughKeys> openKeys;
   private final List<String> problems = new ArrayList<>();
   private final Set<ConfigKey<?>> setKeys = new HashSet<>();
 
-  private ConfigReader(List<ConfigKey<?>> declared, Optional<OpenKeys> openKeys) {
+  private ConfigReader(List<ConfigKey<?>> declared, Optional<PassThroughKeys> openKeys) {
     this.declared = List.copyOf(declared);
     this.openKeys = openKeys;
   }
@@ -55,11 +55,14 @@ public final class ConfigReader {
     return new ConfigReader(declared, Optional.empty()).readAll(List.of(), file, environment);
   }
 
-  /** Reads all settings, with additional keys for another system's client.
- * @throws ConfigException with every problem that was found */
+  /**
+   * Reads all settings, with additional keys for another system's client.
+   *
+   * @throws ConfigException with every problem that was found
+   */
   public static ConfigValues read(
       List<ConfigKey<?>> declared,
-      OpenKeys openKeys,
+      PassThroughKeys openKeys,
       List<ConfigCheck> checks,
       Optional<Path> file,
       Map<String, String> environment)
@@ -104,7 +107,7 @@ public final class ConfigReader {
       Optional<Object> value =
           text.or(key::defaultText).map(given -> key.type().parser().apply(given));
       if (value.orElse(null) instanceof Path path) {
-        RootPaths.requireSafeLocation(path);
+        RootPathChecks.requireSafeLocation(path);
       }
       return value;
     } catch (IllegalArgumentException | IOException e) {
@@ -148,7 +151,7 @@ public final class ConfigReader {
         declared.stream().flatMap(key -> Stream.of(key.name(), key.fileName())).toList();
     for (String given : entries.keySet()) {
       if (!names.contains(given)
-          && openKeys.map(OpenKeys::prefix).filter(given::startsWith).isEmpty()) {
+          && openKeys.map(PassThroughKeys::prefix).filter(given::startsWith).isEmpty()) {
         refuse(given, names, Math.max(LIKELY_TYPO, given.length() / 3));
       }
     }
@@ -158,7 +161,8 @@ public final class ConfigReader {
       // program, refuse it only if it looks like a typo.
       if (given.startsWith("SEALIFT_")
           && !variables.contains(given)
-          && (isOurs(given) || NearestName.find(given, variables, LIKELY_TYPO).isPresent())) {
+          && (isOurs(given)
+              || SpellingSuggestion.find(given, variables, LIKELY_TYPO).isPresent())) {
         refuse(given, variables, LIKELY_TYPO);
       }
     }
@@ -176,7 +180,7 @@ public final class ConfigReader {
 
   private void refuse(String given, List<String> names, int distance) {
     String advice =
-        NearestName.find(given, names, distance)
+        SpellingSuggestion.find(given, names, distance)
             .map(name -> ", did you mean %s?".formatted(name))
             // After a downgrade, the file may have a setting of the newer release.
             .orElse(" of Sealift " + ProgramRelease.CURRENT.version());
@@ -184,7 +188,7 @@ public final class ConfigReader {
   }
 
   private Map<String, String> open(
-      OpenKeys keys, Map<String, String> entries, Map<String, String> environment) {
+      PassThroughKeys keys, Map<String, String> entries, Map<String, String> environment) {
     String prefix = keys.prefix();
     Map<String, String> open = new TreeMap<>();
     entries.forEach((name, value) -> putOpen(open, prefix, name, value));

@@ -20,9 +20,11 @@ public final class ConfigValues {
     this.open = Map.copyOf(open);
   }
 
-  /** The value of a setting that is required or has a default. 
- * @throws IllegalStateException if the setting has no value
- */
+  /**
+   * The value of a setting that is required or has a default.
+   *
+   * @throws IllegalStateException if the setting has no value
+   */
   public <T> T get(ConfigKey<T> key) {
     return find(key)
         .orElseThrow(
@@ -40,8 +42,11 @@ public final class ConfigValues {
     return setKeys.contains(key);
   }
 
-  /** The pass-through settings of {@link OpenKeys}, without their prefix. They may contain secrets. */
-  public Map<String, String> open() {
+  /**
+   * The pass-through settings of {@link PassThroughKeys}, without their prefix. They may contain
+   * secrets.
+   */
+  public Map<String, String> passThrough() {
     return open;
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.runtime.file;
 
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -69,12 +69,12 @@ public final class AtomicFile {
    * Creates a file. Never replaces a file: if several processes create it at once, the first one
    * wins.
    *
-   * @return whether this process created the file 
- * @throws UntrustedPathException if root would write into a directory of another user
- */
+   * @return whether this process created the file
+   * @throws UntrustedPathException if root would write into a directory of another user
+   */
   public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
       throws IOException {
-    RootPaths.requireSafeLocation(Directories.of(file));
+    RootPathChecks.requireSafeLocation(Directories.of(file));
     Path fresh = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
     boolean first = true;
     try {
@@ -106,7 +106,7 @@ public final class AtomicFile {
 
   private static <T> T write(Path file, Set<PosixFilePermission> mode, Content<T> content)
       throws IOException {
-    RootPaths.requireSafeLocation(Directories.of(file));
+    RootPathChecks.requireSafeLocation(Directories.of(file));
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(fresh);
     try {

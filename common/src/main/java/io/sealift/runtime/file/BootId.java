@@ -14,7 +14,10 @@ import java.util.UUID;
  * machine id.
  */
 public final class BootId {
-  /** This machine's boot id, as 32 hexadecimal digits. Without Linux's {@code /proc}, it names only this process. */
+  /**
+   * This machine's boot id, as 32 hexadecimal digits. Without Linux's {@code /proc}, it names only
+   * this process.
+   */
   public static final String OWN = compute();
 
   private BootId() {}

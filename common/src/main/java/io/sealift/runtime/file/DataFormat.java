@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 public final class DataFormat {
   public static final int CURRENT = 2;
 
-  /** The oldest readable format, that of 0.1.0. Never raise it, because all later releases must read it. */
+  /**
+   * The oldest readable format, that of 0.1.0. Never raise it, because all later releases must read
+   * it.
+   */
   private static final int OLDEST = 2;
 
   /** Data has another format. This is no damage, so nothing may repair or replace the data. */
@@ -38,8 +41,11 @@ public final class DataFormat {
     return format >= OLDEST && format <= CURRENT;
   }
 
-  /** Like {@link #require(String, int)}, but also checks the release that the JSON names.
- * @throws OtherFormatException if the format is unknown, or the data needs a newer release */
+  /**
+   * Like {@link #require(String, int)}, but also checks the release that the JSON names.
+   *
+   * @throws OtherFormatException if the format is unknown, or the data needs a newer release
+   */
   public static void require(String subject, int found, byte[] json) throws IOException {
     try {
       PeerJson.requireRelease(json);
@@ -49,16 +55,22 @@ public final class DataFormat {
     require(subject, found);
   }
 
-  /** Checks the number of a data format. The subject names the data and its place.
- * @throws OtherFormatException if this release does not read that format */
+  /**
+   * Checks the number of a data format. The subject names the data and its place.
+   *
+   * @throws OtherFormatException if this release does not read that format
+   */
   public static void require(String subject, int found) throws OtherFormatException {
     if (!isKnown(found)) {
       throw new OtherFormatException(subject, found);
     }
   }
 
-  /** Unwraps a failure that another data format has caused. Does nothing for any other failure.
- * @throws OtherFormatException if it is among the failure's causes */
+  /**
+   * Unwraps a failure that another data format has caused. Does nothing for any other failure.
+   *
+   * @throws OtherFormatException if it is among the failure's causes
+   */
   public static void rethrowRefusal(Throwable failure) throws OtherFormatException {
     Optional<OtherFormatException> refusal = refusalIn(failure);
     if (refusal.isPresent()) {

@@ -1,7 +1,7 @@
 package io.sealift.runtime.file;
 
 import io.sealift.model.WriteRefusal;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -36,7 +36,10 @@ public final class Directories {
 
   private Directories() {}
 
-  /** Says why a path is no regular file. A directory without permission hides whether the file exists. */
+  /**
+   * Says why a path is no regular file. A directory without permission hides whether the file
+   * exists.
+   */
   public static String whyNoFile(Path path) {
     return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
   }
@@ -57,7 +60,10 @@ public final class Directories {
     }
   }
 
-  /** Like {@link #sync}, but fails if the file system cannot sync directories. Use it for the only copy of images or keys. */
+  /**
+   * Like {@link #sync}, but fails if the file system cannot sync directories. Use it for the only
+   * copy of images or keys.
+   */
   public static void syncStrictly(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
@@ -137,14 +143,16 @@ public final class Directories {
     }
   }
 
-  /** Deletes the directory with its content, if it exists. 
- * @throws UntrustedPathException if root would delete in a directory of another user
- */
+  /**
+   * Deletes the directory with its content, if it exists.
+   *
+   * @throws UntrustedPathException if root would delete in a directory of another user
+   */
   public static void delete(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return;
     }
-    RootPaths.requireSafeLocation(directory);
+    RootPathChecks.requireSafeLocation(directory);
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
@@ -158,8 +166,9 @@ public final class Directories {
   }
 
   /**
-   * Whether the file exists, and belongs to another user than this process. Symbolic links are not followed.
-   * Unlike {@link #isOwn}, it writes nothing. So it is safe in a directory that others can change.
+   * Whether the file exists, and belongs to another user than this process. Symbolic links are not
+   * followed. Unlike {@link #isOwn}, it writes nothing. So it is safe in a directory that others
+   * can change.
    */
   public static boolean isForeign(Path file) throws IOException {
     Path self = Path.of("/proc/self");
@@ -202,9 +211,11 @@ public final class Directories {
     }
   }
 
-  /** Creates the directory and its missing parents, durably. 
- * @throws UntrustedPathException if root would write into a directory of another user
- */
+  /**
+   * Creates the directory and its missing parents, durably.
+   *
+   * @throws UntrustedPathException if root would write into a directory of another user
+   */
   public static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
     List<Path> changed = new ArrayList<>();
     @Nullable Path missing = directory.toAbsolutePath().normalize();
@@ -214,10 +225,10 @@ public final class Directories {
         changed.add(missing);
       }
     }
-    RootPaths.requireSafeLocation(directory);
+    RootPathChecks.requireSafeLocation(directory);
     Files.createDirectories(directory, attributes);
     // Check again: in a shared directory like /tmp, another user may have created the path first.
-    RootPaths.requireSafeLocation(directory);
+    RootPathChecks.requireSafeLocation(directory);
     for (Path parent : changed) {
       sync(parent);
     }

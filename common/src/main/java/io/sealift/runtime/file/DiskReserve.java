@@ -26,7 +26,10 @@ public final class DiskReserve {
     long unused = usableBytes();
   }
 
-  /** Returns the free space by {@code java.io.File}, because {@code FileStore} would read the list of mounts, which a chroot may lack. */
+  /**
+   * Returns the free space by {@code java.io.File}, because {@code FileStore} would read the list
+   * of mounts, which a chroot may lack.
+   */
   private long usableBytes() throws IOException {
     long free = directory.toFile().getUsableSpace();
     if (free == 0 && totalBytes() == 0) {

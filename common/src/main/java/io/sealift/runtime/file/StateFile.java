@@ -4,7 +4,7 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.UnknownFields;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -92,7 +92,7 @@ public final class StateFile<T> {
   public Optional<T> read() throws IOException {
     byte[] json;
     try {
-      json = OpenedFile.readAllBytes(path);
+      json = SymlinkSafeFile.readAllBytes(path);
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -144,7 +144,7 @@ public final class StateFile<T> {
   public void update(T value) throws IOException {
     byte[] json;
     try {
-      json = codec.merge(OpenedFile.readAllBytes(path), value);
+      json = codec.merge(SymlinkSafeFile.readAllBytes(path), value);
     } catch (NewerReleaseException e) {
       throw codec.needsNewerRelease(path, e);
     } catch (IOException e) {

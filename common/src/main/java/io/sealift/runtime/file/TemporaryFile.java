@@ -1,6 +1,6 @@
 package io.sealift.runtime.file;
 
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -27,11 +27,13 @@ public final class TemporaryFile implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  /** Creates an empty file on the directory's file system. 
- * @throws IOException also if root would write into a directory of another user
- */
+  /**
+   * Creates an empty file on the directory's file system.
+   *
+   * @throws IOException also if root would write into a directory of another user
+   */
   public static TemporaryFile create(Path directory) throws IOException {
-    RootPaths.requireSafeLocation(directory);
+    RootPathChecks.requireSafeLocation(directory);
     Path name = Files.createTempFile(directory, "sealift-", ".tmp");
     FileChannel channel = FileChannel.open(name, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
@@ -47,7 +49,10 @@ public final class TemporaryFile implements AutoCloseable {
     }
   }
 
-  /** Finds the file's entry in {@code /proc/PID/fd}, which can still be opened after the file is unlinked. */
+  /**
+   * Finds the file's entry in {@code /proc/PID/fd}, which can still be opened after the file is
+   * unlinked.
+   */
   private static Optional<Path> descriptorOf(Path file) throws IOException {
     Path descriptors = Path.of("/proc", Long.toString(ProcessHandle.current().pid()), "fd");
     if (!Files.isDirectory(descriptors)) {
@@ -74,7 +79,8 @@ public final class TemporaryFile implements AutoCloseable {
 
   /**
    * Checks the free space for a growing file, which may be unlinked.
- * @throws IOException if less than 64 MiB are free
+   *
+   * @throws IOException if less than 64 MiB are free
    */
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();

@@ -15,13 +15,18 @@ import java.util.UUID;
 
 /** Finds out whether a directory takes writes. */
 public final class WriteProbe {
-  /** The size of the test write. Some file systems keep a smaller file in its inode, even if they are full. */
+  /**
+   * The size of the test write. Some file systems keep a smaller file in its inode, even if they
+   * are full.
+   */
   private static final int BYTES = 4096;
 
   private WriteProbe() {}
 
   /**
-   * Writes a temporary file, and returns why that failed. Only a real write is reliable: a pool of read-only disks, or a disk without free inodes, looks writable. Empty on success, and for a missing directory, which has a separate check.
+   * Writes a temporary file, and returns why that failed. Only a real write is reliable: a pool of
+   * read-only disks, or a disk without free inodes, looks writable. Empty on success, and for a
+   * missing directory, which has a separate check.
    */
   public static Optional<WriteRefusal> refusal(Path directory) {
     try (FileChannel file =
@@ -39,7 +44,10 @@ public final class WriteProbe {
     }
   }
 
-  /** Classifies an error as a denied write, a full disk or a read-only disk. Empty for any other error. */
+  /**
+   * Classifies an error as a denied write, a full disk or a read-only disk. Empty for any other
+   * error.
+   */
   public static Optional<WriteRefusal> refusal(IOException error) {
     return error instanceof AccessDeniedException
         ? Optional.of(WriteRefusal.DENIED)

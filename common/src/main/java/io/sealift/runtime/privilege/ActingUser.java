@@ -21,7 +21,10 @@ public record ActingUser(int uid, List<Integer> groups) {
   private static final ActingUser ROOT = new ActingUser(0, List.of(0));
   private static final boolean STARTED_AS_ROOT = isProcessOfRoot();
 
-  /** The user that each thread acts as. New threads inherit the value, as they inherit their user from the kernel. */
+  /**
+   * The user that each thread acts as. New threads inherit the value, as they inherit their user
+   * from the kernel.
+   */
   private static final ThreadLocal<ActingUser> CURRENT =
       new InheritableThreadLocal<>() {
         @Override
@@ -30,7 +33,10 @@ public record ActingUser(int uid, List<Integer> groups) {
         }
       };
 
-  /** A temporary change of user. Closing it restores the previous user. Only the thread that has opened it may close it. */
+  /**
+   * A temporary change of user. Closing it restores the previous user. Only the thread that has
+   * opened it may close it.
+   */
   @FunctionalInterface
   public interface Scope extends Closeable {}
 
@@ -82,16 +88,21 @@ public record ActingUser(int uid, List<Integer> groups) {
     return before::become;
   }
 
-  /** Returns to root for a while, for files and programs that only root controls. 
- * @throws IOException if the kernel refuses the change of user
- */
+  /**
+   * Returns to root for a while, for files and programs that only root controls.
+   *
+   * @throws IOException if the kernel refuses the change of user
+   */
   public static Scope enterRoot() throws IOException {
     return ROOT.enter();
   }
 
-  /** Does one piece of work within {@link #enterRoot}. Runs the work within {@link #enterRoot}, and then returns to the previous user.
- * @throws E if the work throws it
- */
+  /**
+   * Does one piece of work within {@link #enterRoot}. Runs the work within {@link #enterRoot}, and
+   * then returns to the previous user.
+   *
+   * @throws E if the work throws it
+   */
   @SuppressWarnings("try") // The scope only has to be open.
   public static <T, E extends Exception> T asRoot(Work<T, E> work) throws IOException, E {
     try (Scope root = enterRoot()) {
@@ -125,7 +136,10 @@ public record ActingUser(int uid, List<Integer> groups) {
       Native.register(SystemCalls.class, "c");
     }
 
-    /** Sets this thread's user and groups. The saved user id stays 0, so the thread can return to root. Child programs do not inherit the saved id. */
+    /**
+     * Sets this thread's user and groups. The saved user id stays 0, so the thread can return to
+     * root. Child programs do not inherit the saved id.
+     */
     static void setUser(ActingUser user) {
       int group = user.groups.get(0);
       syscall(SETRESUID, 0, 0, 0);

@@ -16,10 +16,16 @@ import java.util.stream.Stream;
 public record ServiceUser(ActingUser user) {
   public static final String NAME = "sealift";
 
-  /** The depth limit of {@link #giveAll}. It is enough for Kafka's files, and keeps the service user from making the walk endless. */
+  /**
+   * The depth limit of {@link #chownAll}. It is enough for Kafka's files, and keeps the service
+   * user from making the walk endless.
+   */
   private static final int MAX_DEPTH = 4;
 
-  /** Looks up the service user. Empty unless root has started this process, and the package has created the user. */
+  /**
+   * Looks up the service user. Empty unless root has started this process, and the package has
+   * created the user.
+   */
   public static Optional<ServiceUser> find() throws IOException {
     if (!ActingUser.startedAsRoot()) {
       return Optional.empty();
@@ -45,18 +51,18 @@ public record ServiceUser(ActingUser user) {
   }
 
   /** Lets the services read a file that only root can change, such as their settings. */
-  public void letRead(Path file) throws IOException {
-    RootPaths.requireSafeLocation(file);
+  public void grantRead(Path file) throws IOException {
+    RootPathChecks.requireSafeLocation(file);
     Files.setAttribute(file, "unix:gid", user.groups().get(0));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
   }
 
   /** Gives an empty directory of root to the services. A new file system has only lost+found. */
-  public void giveIfEmpty(Path directory) throws IOException {
+  public void chownIfEmpty(Path directory) throws IOException {
     if (!isOfRoot(directory)) {
       return;
     }
-    try (OpenedFile opened = OpenedFile.of(directory)) {
+    try (SymlinkSafeFile opened = SymlinkSafeFile.of(directory)) {
       if (namesIn(opened).stream().allMatch(name -> name.endsWith("lost+found"))) {
         give(opened);
       }
@@ -68,11 +74,11 @@ public record ServiceUser(ActingUser user) {
    * has copied there. It leaves out links, and all that it cannot change. If the services need such
    * a file, the work as their user fails next, and names it.
    */
-  public void giveAll(Path path) {
-    giveAll(path, 0);
+  public void chownAll(Path path) {
+    chownAll(path, 0);
   }
 
-  private void giveAll(Path path, int depth) {
+  private void chownAll(Path path, int depth) {
     try {
       if (Files.isSymbolicLink(path)
           || path.endsWith("lost+found")
@@ -80,17 +86,17 @@ public record ServiceUser(ActingUser user) {
         return;
       }
       List<Path> names;
-      try (OpenedFile opened = OpenedFile.of(path)) {
+      try (SymlinkSafeFile opened = SymlinkSafeFile.of(path)) {
         names = depth < MAX_DEPTH && Files.isDirectory(opened.path()) ? namesIn(opened) : List.of();
         give(opened);
       }
-      names.forEach(name -> giveAll(path.resolve(name), depth + 1));
+      names.forEach(name -> chownAll(path.resolve(name), depth + 1));
     } catch (IOException e) {
       // Skip the file: it is missing or read-only, or a running service has just replaced it.
     }
   }
 
-  private void give(OpenedFile file) throws IOException {
+  private void give(SymlinkSafeFile file) throws IOException {
     if (isOfRoot(file.path()) && file.hasOneName()) {
       Files.setAttribute(file.path(), "unix:gid", user.groups().get(0));
       Files.setAttribute(file.path(), "unix:uid", user.uid());
@@ -101,7 +107,7 @@ public record ServiceUser(ActingUser user) {
     return Files.getAttribute(file, "unix:uid").equals(0);
   }
 
-  private static List<Path> namesIn(OpenedFile directory) throws IOException {
+  private static List<Path> namesIn(SymlinkSafeFile directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory.path())) {
       return entries.map(Path::getFileName).toList();
     }

@@ -19,8 +19,11 @@ public final class Subprocesses {
 
   private Subprocesses() {}
 
-  /** Prepares a program like {@code systemctl} or {@code stty}, with a minimal environment.
- * @throws IOException if the program is missing, or root does not trust it */
+  /**
+   * Prepares a program like {@code systemctl} or {@code stty}, with a minimal environment.
+   *
+   * @throws IOException if the program is missing, or root does not trust it
+   */
   public static ProcessBuilder systemTool(List<String> command) throws IOException {
     return builder(
         command, System.getenv(), name -> name.matches("PATH|LANG|LC_\\w+|TZ|TERM|NOTIFY_SOCKET"));
@@ -96,10 +99,11 @@ public final class Subprocesses {
   }
 
   /**
-   * Returns why root must not trust the path. It checks as root even while this thread acts as another user, because root may start the program.
+   * Returns why root must not trust the path. It checks as root even while this thread acts as
+   * another user, because root may start the program.
    */
   private static Optional<String> flaw(Path path) throws IOException {
-    return ActingUser.asRoot(() -> RootPaths.flaw(path));
+    return ActingUser.asRoot(() -> RootPathChecks.whyUntrusted(path));
   }
 
   private static List<String> folders(String searchPath) {

@@ -3,8 +3,8 @@ package io.sealift.runtime.schedule;
 import java.time.Duration;
 
 /**
- * Exponential backoff, for each kind of retry. Each pause is twice as long as the one before,
- * up to a limit. {@link Retries} waits for them.
+ * Exponential backoff, for each kind of retry. Each pause is twice as long as the one before, up to
+ * a limit. {@link RetryLoop} waits for them.
  */
 public enum Backoff {
   /** Waits for a lock, a process on this machine, or a change that Kafka has accepted. */

@@ -24,9 +24,11 @@ public final class TraceScope {
     T run() throws E;
   }
 
-  /** Runs the work with this trace. Afterwards, the thread returns to its previous trace. 
- * @throws E if the work throws it
- */
+  /**
+   * Runs the work with this trace. Afterwards, the thread returns to its previous trace.
+   *
+   * @throws E if the work throws it
+   */
   public static <T extends @Nullable Object, E extends Exception> T within(
       TraceParent trace, Work<T, E> work) throws E {
     @Nullable String before = MDC.get("traceId");

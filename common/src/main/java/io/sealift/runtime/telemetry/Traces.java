@@ -30,7 +30,7 @@ public final class Traces {
   }
 
   public TraceParent next(TraceParent cause) {
-    return cause.at(id(SPAN_ID_BYTES));
+    return cause.withSpanId(id(SPAN_ID_BYTES));
   }
 
   /** Starts a new trace. It is not sampled, because Sealift does not record spans. */

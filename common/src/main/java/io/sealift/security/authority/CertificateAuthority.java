@@ -1,6 +1,6 @@
 package io.sealift.security.authority;
 
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -70,7 +70,7 @@ public record CertificateAuthority(TlsCertificate self) {
    */
   Optional<X509Certificate> renewed(X509Certificate old, Instant now, Duration lifetime)
       throws IOException {
-    Instant end = Expiry.of(old);
+    Instant end = CertificateExpiry.of(old);
     boolean isDue = end.isBefore(now.plus(lifetime.multipliedBy(2).dividedBy(3)));
     return isDue && end.isBefore(self.expiresAt())
         ? Optional.of(
@@ -110,8 +110,10 @@ public record CertificateAuthority(TlsCertificate self) {
       PublicKey key =
           KeyFactory.getInstance("EC")
               .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(text)));
-      boolean isP256 = SECObjectIdentifiers.secp256r1.equals(SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm().getParameters());
-return isP256 ? Optional.of(key) : Optional.empty();
+      boolean isP256 =
+          SECObjectIdentifiers.secp256r1.equals(
+              SubjectPublicKeyInfo.getInstance(key.getEncoded()).getAlgorithm().getParameters());
+      return isP256 ? Optional.of(key) : Optional.empty();
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       return Optional.empty();
     }

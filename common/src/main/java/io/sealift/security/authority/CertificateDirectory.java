@@ -2,8 +2,8 @@ package io.sealift.security.authority;
 
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.security.tls.ClusterSockets;
-import io.sealift.security.tls.ExpiryLog;
+import io.sealift.security.tls.CertificateExpiryLog;
+import io.sealift.security.tls.ClusterSocketFactory;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -29,7 +29,10 @@ public final class CertificateDirectory {
   /** The authority's name in options and directories. */
   public static final String AUTHORITY = "ca";
 
-  /** RFC 5280's value for no expiry. An expiry that was computed from a wrong clock could be in the past once the clock is corrected. */
+  /**
+   * RFC 5280's value for no expiry. An expiry that was computed from a wrong clock could be in the
+   * past once the clock is corrected.
+   */
   private static final Instant AUTHORITY_END = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Path root;
@@ -71,7 +74,7 @@ public final class CertificateDirectory {
     List<X509Certificate> trusted = new ArrayList<>();
     TlsCertificate created =
         CertificateAuthority.create(
-            ClusterSockets.AUTHORITY_PREFIX + now.getEpochSecond(),
+            ClusterSocketFactory.AUTHORITY_PREFIX + now.getEpochSecond(),
             now,
             Duration.between(now, AUTHORITY_END));
     trusted.add(created.certificate());
@@ -135,7 +138,10 @@ public final class CertificateDirectory {
             Pem.privateKey(root.resolve(AUTHORITY).resolve("ca.key"))));
   }
 
-  /** Whether the current authority has signed the certificate. Replaced authorities do not count, because their keys may be stolen. */
+  /**
+   * Whether the current authority has signed the certificate. Replaced authorities do not count,
+   * because their keys may be stolen.
+   */
   public boolean hasIssued(X509Certificate certificate) throws IOException {
     return TlsCertificate.isSignedBy(certificate, authorities().subList(0, 1));
   }
@@ -166,10 +172,10 @@ public final class CertificateDirectory {
       Optional<X509Certificate> renewed = renewed(role.read());
       if (renewed.isPresent() && role.renew(renewed.get())) {
         done.add("renewed " + role.directory().getFileName());
-        ExpiryLog.renewed(role.directory(), role.expiresAt());
+        CertificateExpiryLog.renewed(role.directory(), role.expiresAt());
       }
     } catch (IOException e) {
-      ExpiryLog.notRenewed(e);
+      CertificateExpiryLog.notRenewed(e);
     }
   }
 

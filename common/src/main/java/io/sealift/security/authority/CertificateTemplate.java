@@ -30,7 +30,8 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 /** Builds a certificate. New keys use the curve P-256. */
 final class CertificateTemplate {
   /**
-   * The {@code notBefore} of every certificate. If it came from a clock that is ahead, other machines would refuse the certificate as not yet valid.
+   * The {@code notBefore} of every certificate. If it came from a clock that is ahead, other
+   * machines would refuse the certificate as not yet valid.
    */
   private static final Instant START = Instant.EPOCH;
 

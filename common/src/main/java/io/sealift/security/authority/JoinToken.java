@@ -1,7 +1,7 @@
 package io.sealift.security.authority;
 
 import io.sealift.security.signature.Hashes;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -40,7 +40,7 @@ public record JoinToken(String authority, String secret) {
   }
 
   private static String pin(X509Certificate certificate) {
-    return BASE64.encodeToString(HexFormat.of().parseHex(CertificateTrust.sha256(certificate)));
+    return BASE64.encodeToString(HexFormat.of().parseHex(LeafCertificateTrust.sha256(certificate)));
   }
 
   public boolean pins(X509Certificate certificate) {

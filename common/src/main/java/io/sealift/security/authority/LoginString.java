@@ -1,6 +1,6 @@
 package io.sealift.security.authority;
 
-import io.sealift.model.release.LaterPrefix;
+import io.sealift.model.release.NewerFormatPrefix;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;
 import java.io.ByteArrayOutputStream;
@@ -27,7 +27,10 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
   private static final String DAMAGED =
       "is incomplete or has a wrong character; copy the whole line again";
 
-  /** Whether the text contains a login. A damaged login counts too, because it may still contain the secret. */
+  /**
+   * Whether the text contains a login. A damaged login counts too, because it may still contain the
+   * secret.
+   */
   public static boolean occursIn(String text) {
     return ANY_VERSION.matcher(text).find();
   }
@@ -35,13 +38,14 @@ public record LoginString(String endpoint, AccessKey accessKey, List<X509Certifi
   /**
    * Parses a login. Ignores white space, because mail programs break long lines.
    *
-   * @throws IOException if the text is no login, is damaged, or is from a newer release. The message is meant to follow the name of the text's source, and never quotes the text
+   * @throws IOException if the text is no login, is damaged, or is from a newer release. The
+   *     message is meant to follow the name of the text's source, and never quotes the text
    */
   public static LoginString parse(String text) throws IOException {
     String word = text.replaceAll("\\s", "");
     if (!word.startsWith(PREFIX)) {
       throw new IOException(
-          LaterPrefix.of(word, PREFIX).isPresent()
+          NewerFormatPrefix.of(word, PREFIX).isPresent()
               ? "is from a newer release; update this program"
               : "%s; it must be the line from 'sealift account key-create', which begins with %s"
                   .formatted(word.isEmpty() ? "is empty" : "is not a login", PREFIX));

@@ -2,7 +2,7 @@ package io.sealift.security.authority;
 
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public record RoleCertificate(Path directory) {
   }
 
   public Instant expiresAt() throws IOException {
-    return Expiry.of(read());
+    return CertificateExpiry.of(read());
   }
 
   public Set<String> hosts() throws IOException {
@@ -81,7 +81,8 @@ public record RoleCertificate(Path directory) {
     if (!isRenewedBy(renewed)) {
       return false;
     }
-    // Several roles may run in one JVM, which cannot lock a file twice, so threads also need a monitor.
+    // Several roles may run in one JVM, which cannot lock a file twice, so threads also need a
+    // monitor.
     synchronized (RoleCertificate.class) {
       try (FileChannel channel =
               FileChannel.open(
@@ -100,11 +101,14 @@ public record RoleCertificate(Path directory) {
     X509Certificate old = read();
     return renewed.getPublicKey().equals(old.getPublicKey())
         && renewed.getSubjectX500Principal().equals(old.getSubjectX500Principal())
-        && Expiry.of(renewed).isAfter(Expiry.of(old))
+        && CertificateExpiry.of(renewed).isAfter(CertificateExpiry.of(old))
         && TlsCertificate.isSignedBy(renewed, authorities());
   }
 
-  /** Writes the key and the certificate. Kafka's file comes last: a process that waits for this file then finds the others. */
+  /**
+   * Writes the key and the certificate. Kafka's file comes last: a process that waits for this file
+   * then finds the others.
+   */
   public void write(TlsCertificate issued) throws IOException {
     Directories.create(directory);
     String certificate = Pem.of(issued.chain());

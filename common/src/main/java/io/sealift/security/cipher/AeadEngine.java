@@ -1,8 +1,8 @@
 package io.sealift.security.cipher;
 
-import org.bouncycastle.util.dispose.DisposalDaemon;
 import org.bouncycastle.crypto.CryptoServicesRegistrar;
 import org.bouncycastle.crypto.NativeServices;
+import org.bouncycastle.util.dispose.DisposalDaemon;
 
 /**
  * The implementations of AES-256-GCM that an agent can use. They produce the same bytes at
@@ -48,10 +48,11 @@ public enum AeadEngine {
         : JDK;
   }
 
-/**
- * Keeps the ciphers usable while the JVM shuts down. BouncyCastle adds a shutdown hook at its first native call, and that fails once the shutdown has begun.
- */
-public static void registerShutdownHook() {
-var unused = new DisposalDaemon(); // Its static initializer adds the hook.
-}
+  /**
+   * Keeps the ciphers usable while the JVM shuts down. BouncyCastle adds a shutdown hook at its
+   * first native call, and that fails once the shutdown has begun.
+   */
+  public static void registerShutdownHook() {
+    var unused = new DisposalDaemon(); // Its static initializer adds the hook.
+  }
 }

@@ -19,7 +19,10 @@ public final class BlockHash {
   private static final boolean IS_NATIVE =
       CryptoServicesRegistrar.hasEnabledService(NativeServices.SHA2);
 
-  /** The JDK hashes a block in pieces of this size, because many small calls make the JIT switch to its SHA intrinsics sooner. */
+  /**
+   * The JDK hashes a block in pieces of this size, because many small calls make the JIT switch to
+   * its SHA intrinsics sooner.
+   */
   static final int PIECE_BYTES = 512;
 
   private BlockHash() {}

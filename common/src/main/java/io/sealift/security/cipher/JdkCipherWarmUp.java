@@ -18,17 +18,26 @@ import javax.crypto.spec.SecretKeySpec;
  * a change, measure it: {@code ./sealift bench --only versions}.
  */
 final class JdkCipherWarmUp {
-  /** The warm-up is intensive for this many real bytes. That gives several times the calls that the JIT needs, because a busy compiler waits for more. */
+  /**
+   * The warm-up is intensive for this many real bytes. That gives several times the calls that the
+   * JIT needs, because a busy compiler waits for more.
+   */
   private static final long EARLY_BYTES = 64 << 20;
 
   private static final int EARLY_BYTES_PER_MESSAGE = 256;
 
-  /** After the early phase, one warm-up message is sealed for this many real bytes, because the JIT may discard its code and count the calls again. */
+  /**
+   * After the early phase, one warm-up message is sealed for this many real bytes, because the JIT
+   * may discard its code and count the calls again.
+   */
   private static final int LATER_BYTES_PER_MESSAGE = 32 << 10;
 
   private static final int AES_BYTES = 16;
 
-  /** The lengths of a warm-up message's last part. They cover each branch, because the JIT discards compiled code when it meets a new one. */
+  /**
+   * The lengths of a warm-up message's last part. They cover each branch, because the JIT discards
+   * compiled code when it meets a new one.
+   */
   private static final int[] LAST_LENGTHS = {0, 1, 16, 17, 32, 33};
 
   private final Cipher cipher;
@@ -61,8 +70,9 @@ final class JdkCipherWarmUp {
   }
 
   /**
-   * Seals one warm-up message. It calls the JDK's inner methods twice as often as any of their callers. Otherwise the compiler may
-   * take a caller first and inline them there, so that long messages never get compiled ones.
+   * Seals one warm-up message. It calls the JDK's inner methods twice as often as any of their
+   * callers. Otherwise the compiler may take a caller first and inline them there, so that long
+   * messages never get compiled ones.
    */
   private void sealShortMessage() throws GeneralSecurityException {
     messages++;

@@ -47,9 +47,9 @@ public final class PublicKeyCipher {
   /**
    * Returns a stream that encrypts. Closing it writes the last frame, and leaves the target open.
    *
-   * @param context the reader needs the same bytes 
- * @throws IOException also if the public key is not a usable X25519 key
- */
+   * @param context the reader needs the same bytes
+   * @throws IOException also if the public key is not a usable X25519 key
+   */
   public static OutputStream encrypt(byte[] publicKey, byte[] context, OutputStream target)
       throws IOException {
     HPKE hpke = suite();

@@ -27,7 +27,7 @@ public record ImageStatement(AccountId owner, String name, int version, Build bu
    * same one.
    */
   public String text() {
-    Build normal = build.normal();
+    Build normal = build.normalized();
     return "sealift/1/image name=%s/%s version=%s digest=%s boot-mode=%s architecture=%s platform=%s"
         .formatted(
             owner,
@@ -40,7 +40,8 @@ public record ImageStatement(AccountId owner, String name, int version, Build bu
   }
 
   /**
-   * URL-encodes a value, so that a hostile head office cannot inject further fields or a second statement.
+   * URL-encodes a value, so that a hostile head office cannot inject further fields or a second
+   * statement.
    */
   private static String word(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package io.sealift.security.publisher;
 
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -17,7 +17,8 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
   private static final int MAX_NAME = 100;
 
   /**
-   * Matches a key's line: the principal, the type, the key and the comment. A key begins with a small length field, which is {@code AAAA} in base64.
+   * Matches a key's line: the principal, the type, the key and the comment. A key begins with a
+   * small length field, which is {@code AAAA} in base64.
    */
   private static final Pattern LINE =
       Pattern.compile("(?:(.*?)\\s)??((?:sk-)?(?:ssh|ecdsa)-\\S+)\\s+(AAAA\\S+)(.*)");
@@ -25,8 +26,9 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
   /**
    * Reads a line of a {@code .pub} file, or of a file of allowed signers.
    *
-   * @throws IllegalArgumentException if the line has options, or no usable key. The message is meant to follow the line's location.
-   *     It never quotes the line, which may be part of a private key
+   * @throws IllegalArgumentException if the line has options, or no usable key. The message is
+   *     meant to follow the line's location. It never quotes the line, which may be part of a
+   *     private key
    */
   public static PublisherKey parse(String line) {
     Matcher parts = LINE.matcher(line.strip());
@@ -44,7 +46,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       throw new IllegalArgumentException("has two keys; put each into its own line");
     }
     String name = principal.isEmpty() ? parts.group(4).strip() : principal;
-    if (name.length() > MAX_NAME || !ForeignText.isPrintable(name)) {
+    if (name.length() > MAX_NAME || !TextSanitizer.isPrintable(name)) {
       throw new IllegalArgumentException(
           "needs a comment of at most %d printable characters".formatted(MAX_NAME));
     }

@@ -17,7 +17,10 @@ import java.util.Optional;
  * @param value base64, in one line
  */
 public record PublisherSignature(String signer, String text, String value) {
-  /** The SSH signature namespace. It keeps a signature of a Git commit or of a file from counting as one of an image. */
+  /**
+   * The SSH signature namespace. It keeps a signature of a Git commit or of a file from counting as
+   * one of an image.
+   */
   public static final String NAMESPACE = "sealift";
 
   /** The longest signature or key line. It is enough for RSA with 8192 bits. */

@@ -100,9 +100,12 @@ public final class Acs3Signature {
         .replace("%7E", "~");
   }
 
-  /** Parses an {@code Authorization} header of this scheme. Its fields may be in any order. 
- * @throws IllegalArgumentException if the header has another scheme, or does not have exactly the three required fields
- */
+  /**
+   * Parses an {@code Authorization} header of this scheme. Its fields may be in any order.
+   *
+   * @throws IllegalArgumentException if the header has another scheme, or does not have exactly the
+   *     three required fields
+   */
   public static Authorization parse(String header) {
     if (!header.startsWith(ALGORITHM + " ")) {
       throw new IllegalArgumentException("authorization scheme must be " + ALGORITHM);

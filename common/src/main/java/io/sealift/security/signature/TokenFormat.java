@@ -30,7 +30,7 @@ final class TokenFormat {
   /** Returns one group for each field, and then one for the signature. */
   Optional<Matcher> parse(String text) {
     Matcher parts = form.matcher(text);
-return parts.matches() ? Optional.of(parts) : Optional.empty();
+    return parts.matches() ? Optional.of(parts) : Optional.empty();
   }
 
   static Instant time(String field) {

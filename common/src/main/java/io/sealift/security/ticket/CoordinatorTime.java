@@ -42,7 +42,7 @@ public final class CoordinatorTime {
   public record Estimate(Instant heardAt, Instant now) {}
 
   /** Must be called when a coordinator has just announced its time, and the confirmed time. */
-  public synchronized void heard(Instant at, Instant confirmed) {
+  public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
     unconfirmed = Duration.between(confirmed, at);
     heardAt = at;
     ahead = Optional.of(Duration.between(steady.instant(), at));
@@ -84,17 +84,20 @@ public final class CoordinatorTime {
     return isLive ? Optional.of(Duration.between(now(), wallClock.instant())) : Optional.empty();
   }
 
-  /** Returns the later of the coordinators' time and the confirmed time. Use it to start a period that must not end early. */
+  /**
+   * Returns the later of the coordinators' time and the confirmed time. Use it to start a period
+   * that must not end early.
+   */
   public synchronized Instant latest() {
     return unconfirmed.isNegative() ? now().minus(unconfirmed) : now();
   }
 
   /**
-   * Returns a lower bound of the current time, for actions that cannot be undone: the earliest of this
-   * machine's, the coordinators' and the confirmed time. Before the first announcement, returns the
-   * epoch.
+   * Returns a lower bound of the current time, for actions that cannot be undone: the earliest of
+   * this machine's, the coordinators' and the confirmed time. Before the first announcement,
+   * returns the epoch.
    */
-  public synchronized Instant certain() {
+  public synchronized Instant lowerBound() {
     return isLive
         ? Collections.min(List.of(wallClock.instant(), now(), now().minus(unconfirmed)))
         : Instant.EPOCH;

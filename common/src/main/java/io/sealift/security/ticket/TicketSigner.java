@@ -5,7 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
 import java.time.Instant;
@@ -19,7 +19,10 @@ import java.util.Optional;
  * signature covers {@code keyId.payload}. Safe for use by many threads.
  */
 public final class TicketSigner {
-  /** The size of the cache of signed tickets: enough for the targets that 30 regions copy at once. Each entry takes about 1 KiB. */
+  /**
+   * The size of the cache of signed tickets: enough for the targets that 30 regions copy at once.
+   * Each entry takes about 1 KiB.
+   */
   private static final int MAX_KEPT = 32_768;
 
   private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
@@ -40,7 +43,7 @@ public final class TicketSigner {
    * @param coordinatorId the coordinator that signs; this key pair replaces its previous one
    */
   public TicketSigner(String coordinatorId) {
-    this(coordinatorId, new SteadyClock());
+    this(coordinatorId, new MonotonicClock());
   }
 
   /**

@@ -1,6 +1,6 @@
 package io.sealift.security.ticket;
 
-import io.sealift.model.Right;
+import io.sealift.model.AccessRight;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.PeerJson;
@@ -25,17 +25,23 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class TicketVerifier {
   private static final int MAX_TICKET_CHARACTERS = 8192;
 
-  /** The longest validity that is accepted. No coordinator signs a ticket that is valid for longer, but an attacker might. */
+  /**
+   * The longest validity that is accepted. No coordinator signs a ticket that is valid for longer,
+   * but an attacker might.
+   */
   public static final Duration MOST_VALIDITY = Duration.ofHours(1);
 
-  /** The largest accepted offset of a coordinator's clock. It prevents overflows, and still allows a clock that starts at 1970. */
+  /**
+   * The largest accepted offset of a coordinator's clock. It prevents overflows, and still allows a
+   * clock that starts at 1970.
+   */
   private static final Duration MOST_AHEAD = Duration.ofDays(365 * 200);
 
   /** A signer's key, and how far its clock is ahead of this machine's clock. */
   private record TrustedKey(String keyId, PublicKey key, Duration ahead) {}
 
   private final Map<String, TrustedKey> byCoordinator = new ConcurrentHashMap<>();
-  private final Set<Right> withdrawn = ConcurrentHashMap.newKeySet();
+  private final Set<AccessRight> withdrawn = ConcurrentHashMap.newKeySet();
   private final InstantSource clock;
   private volatile Runnable observer = () -> {};
 
@@ -71,11 +77,11 @@ public final class TicketVerifier {
     observer = other;
   }
 
-  public void withdraw(Right right) {
+  public void withdraw(AccessRight right) {
     withdrawn.add(right);
   }
 
-  public void restore(Right right) {
+  public void restore(AccessRight right) {
     withdrawn.remove(right);
   }
 
@@ -101,7 +107,8 @@ public final class TicketVerifier {
    * Verifies a ticket and returns its content. The caller must still compare region, snapshot and
    * segment with the request.
    *
-   * @throws TicketRefusedException if the ticket is malformed, was not signed by a trusted key, has expired, or needs a withdrawn right or a newer release
+   * @throws TicketRefusedException if the ticket is malformed, was not signed by a trusted key, has
+   *     expired, or needs a withdrawn right or a newer release
    */
   public TransferTicket verify(String text) throws TicketRefusedException {
     if (text.length() > MAX_TICKET_CHARACTERS) {
@@ -144,7 +151,7 @@ public final class TicketVerifier {
   public void requireNotWithdrawn(String text, TransferTicket ticket)
       throws TicketRefusedException {
     requireSigner(text);
-    for (Right right : ticket.rights()) {
+    for (AccessRight right : ticket.rights()) {
       if (withdrawn.contains(right)) {
         throw new TicketRefusedException("ticket needs %s, which was withdrawn".formatted(right));
       }

@@ -1,15 +1,15 @@
 package io.sealift.security.ticket;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +28,7 @@ public sealed interface TransferTicket {
   Instant expires();
 
   /** The rights that the ticket needs. If one of them is withdrawn, agents refuse the ticket. */
-  default Set<Right> rights() {
+  default Set<AccessRight> rights() {
     return Set.of();
   }
 
@@ -44,7 +44,7 @@ public sealed interface TransferTicket {
       SnapshotId snapshotId,
       int firstSegment,
       int endSegment,
-      Optional<Older> older,
+      Optional<PatchBase> older,
       Instant expires)
       implements TransferTicket {}
 
@@ -55,7 +55,7 @@ public sealed interface TransferTicket {
    * @param atSource the source's copy of it, if the source and the importer may read it anyway.
    *     Otherwise, a patch may use only its whole pages
    */
-  record Older(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
+  record PatchBase(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
 
   /**
    * Allows the agents of the region {@code target} to receive the snapshot's data key. It is sealed
@@ -83,13 +83,13 @@ public sealed interface TransferTicket {
    */
   record Upload(
       AccountId account,
-      TaskHead head,
+      TaskHeader head,
       SnapshotGeometry geometry,
       boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
       Optional<Long> roomBytes,
-      Set<Right> rights,
+      Set<AccessRight> rights,
       Instant expires)
       implements OfUser {
     public Upload {
@@ -113,7 +113,7 @@ public sealed interface TransferTicket {
       RegionId region,
       SnapshotId snapshotId,
       DiskDigest digest,
-      Set<Right> rights,
+      Set<AccessRight> rights,
       Instant expires)
       implements OfUser {
     public Download {

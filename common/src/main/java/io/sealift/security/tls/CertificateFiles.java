@@ -12,7 +12,10 @@ import java.util.List;
 
 /** The PEM files of a certificate and its key. They may be replaced at any time. */
 public record CertificateFiles(Path certificate, Path key) {
-  /** Pass this as the current time to skip the expiry check. Agents do so, because they must start with a wrong clock too. */
+  /**
+   * Pass this as the current time to skip the expiry check. Agents do so, because they must start
+   * with a wrong clock too.
+   */
   public static final Instant IGNORE_EXPIRY = Instant.MIN;
 
   /**
@@ -27,7 +30,7 @@ public record CertificateFiles(Path certificate, Path key) {
     if (!belongTogether(chain.get(0).getPublicKey(), loaded.key())) {
       throw new IOException("%s: is not the key to %s".formatted(key, certificate));
     }
-    Expiry.requireValid(certificate, loaded.expiresAt(), now);
+    CertificateExpiry.requireValid(certificate, loaded.expiresAt(), now);
     return loaded;
   }
 

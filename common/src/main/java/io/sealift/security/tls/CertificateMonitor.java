@@ -1,6 +1,6 @@
 package io.sealift.security.tls;
 
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ public final class CertificateMonitor implements AutoCloseable {
   private final CertificateFiles files;
   private final InstantSource clock;
   private final Consumer<TlsCertificate> onReplaced;
-  private final Schedule repeating = new Schedule("certificate-monitor");
+  private final BackgroundScheduler repeating = new BackgroundScheduler("certificate-monitor");
   private volatile TlsCertificate current;
   private volatile String problem = "";
 
@@ -68,7 +68,7 @@ public final class CertificateMonitor implements AutoCloseable {
   /** Why the files could not be used at the last check. */
   public Optional<String> problem() {
     String reason = problem;
-return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
+    return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
   }
 
   public Instant expiresAt() {

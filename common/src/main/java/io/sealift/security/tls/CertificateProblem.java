@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateProblem {
   private CertificateProblem() {}
 
-  /** Describes a TLS error that the certificate's dates or an unreadable trust store have caused. Empty for other errors, such as a wrong name or authority. */
+  /**
+   * Describes a TLS error that the certificate's dates or an unreadable trust store have caused.
+   * Empty for other errors, such as a wrong name or authority.
+   */
   public static Optional<String> of(Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateExpiredException) {

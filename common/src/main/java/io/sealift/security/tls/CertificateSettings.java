@@ -18,7 +18,8 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
   }
 
   /**
-   * Checks that both files are set and belong together. It ignores the expiry, because the clock may be wrong, and a role that fails on its settings is not restarted.
+   * Checks that both files are set and belong together. It ignores the expiry, because the clock
+   * may be wrong, and a role that fails on its settings is not restarted.
    */
   @Override
   public List<String> problems(ConfigValues values) {

@@ -2,7 +2,7 @@ package io.sealift.security.tls;
 
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.ActingUser;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -96,9 +96,9 @@ public final class Pem {
   /**
    * Reads the certificates in a text.
    *
-   * @param source names the text in messages 
- * @throws IOException if the text has no certificate, or a malformed one
- */
+   * @param source names the text in messages
+   * @throws IOException if the text has no certificate, or a malformed one
+   */
   public static List<X509Certificate> certificates(String source, String text) throws IOException {
     List<X509Certificate> certificates = fromDer(source, blocks(text));
     if (certificates.isEmpty()) {
@@ -107,9 +107,11 @@ public final class Pem {
     return certificates;
   }
 
-  /** Reads the result of {@link #toDer}, or blocks of PEM. There may be none. 
- * @throws IOException if the bytes are not X.509 certificates
- */
+  /**
+   * Reads the result of {@link #toDer}, or blocks of PEM. There may be none.
+   *
+   * @throws IOException if the bytes are not X.509 certificates
+   */
   public static List<X509Certificate> fromDer(String source, byte[] bytes) throws IOException {
     try {
       CertificateFactory factory = CertificateFactory.getInstance("X.509");
@@ -158,7 +160,10 @@ public final class Pem {
     throw noKey(file);
   }
 
-  /** Converts a key to PKCS#8, the only format that Java reads. Programs such as acme.sh and lego write OpenSSL's older formats. */
+  /**
+   * Converts a key to PKCS#8, the only format that Java reads. Programs such as acme.sh and lego
+   * write OpenSSL's older formats.
+   */
   private static byte[] pkcs8(String kind, byte[] content) {
     if (kind.isEmpty()) {
       return content;
@@ -205,6 +210,6 @@ public final class Pem {
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException("%s: is larger than 256 KiB".formatted(file));
     }
-    return OpenedFile.readAllBytes(file);
+    return SymlinkSafeFile.readAllBytes(file);
   }
 }

@@ -32,12 +32,12 @@ public record TlsCertificate(List<X509Certificate> chain, PrivateKey key) {
   }
 
   public Instant expiresAt() {
-    return Expiry.of(certificate());
+    return CertificateExpiry.of(certificate());
   }
 
   /** SHA-256 of the own certificate, in 64 hexadecimal digits. */
   public String sha256() {
-    return CertificateTrust.sha256(certificate());
+    return LeafCertificateTrust.sha256(certificate());
   }
 
   public KeyManagerFactory keyManagers() {

@@ -24,13 +24,13 @@ class CheckedBlockTest {
   }
 
   private static byte[] compressed(byte[] bytes) {
-    byte[] frame = new byte[Frames.bufferBytes(bytes.length)];
-    return Arrays.copyOf(frame, Frames.compress(bytes, bytes.length, frame));
+    byte[] frame = new byte[BlockCompression.bufferBytes(bytes.length)];
+    return Arrays.copyOf(frame, BlockCompression.compress(bytes, bytes.length, frame));
   }
 
   private boolean loads(byte[] hashed, byte[] frame) throws FailureException {
-    Blocks first =
-        new Blocks(new SnapshotGeometry(BLOCK, BLOCK, BLOCK), 0, BitSet.valueOf(new byte[] {1}));
+    BlockSet first =
+        new BlockSet(new SnapshotGeometry(BLOCK, BLOCK, BLOCK), 0, BitSet.valueOf(new byte[] {1}));
     return buffer.tryLoad(
         new BlockHashes(first, BlockHash.of(hashed, hashed.length)),
         0,
@@ -92,7 +92,7 @@ class CheckedBlockTest {
     byte[] bomb = compressed(letters(16 << 20));
     byte[] into = new byte[2 * BLOCK];
 
-    assertThat(Frames.decompress(bomb, bomb.length, into, BLOCK)).isFalse();
+    assertThat(BlockCompression.decompress(bomb, bomb.length, into, BLOCK)).isFalse();
     assertThat(Arrays.copyOfRange(into, BLOCK, into.length)).containsOnly(0);
   }
 

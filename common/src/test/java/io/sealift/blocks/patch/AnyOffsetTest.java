@@ -37,11 +37,15 @@ class AnyOffsetTest {
   @Test
   void itFindsTheLastPageOfADiskWithAnOddSize() throws Exception {
     MemoryDisk newer = new MemoryDisk(SEGMENT - 1536).copy(0, SEGMENT - 1536, older, 1536);
-    Unit unit = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
+    PatchWindow unit = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
 
     assertThat(
-            UnitPlan.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), Reuse.ANY_BYTES).steps())
-        .containsExactly(new Step(PAGE - 1536, Step.NEW), new Step(SEGMENT - PAGE, PAGE));
+            PatchWindowHeader.decode(
+                    ByteBuffer.wrap(unit.bytes()), unit.blocks(), ReuseGranularity.ANY_BYTES)
+                .steps())
+        .containsExactly(
+            new PatchInstruction(PAGE - 1536, PatchInstruction.NEW),
+            new PatchInstruction(SEGMENT - PAGE, PAGE));
   }
 
   @Test
@@ -66,21 +70,27 @@ class AnyOffsetTest {
   void aSenderThatMayNotSearchCannotSeeARightGuess() throws Exception {
     older.bytes()[5 * PAGE] = 42;
 
-    assertThat(isTaken(42, Reuse.WHOLE_PAGES)).isEqualTo(isTaken(43, Reuse.WHOLE_PAGES));
-    assertThat(isTaken(42, Reuse.ANY_BYTES)).isNotEqualTo(isTaken(43, Reuse.ANY_BYTES));
+    assertThat(isTaken(42, ReuseGranularity.WHOLE_PAGES))
+        .isEqualTo(isTaken(43, ReuseGranularity.WHOLE_PAGES));
+    assertThat(isTaken(42, ReuseGranularity.ANY_BYTES))
+        .isNotEqualTo(isTaken(43, ReuseGranularity.ANY_BYTES));
   }
 
-  private boolean isTaken(int guess, Reuse reuse) throws FailureException {
+  private boolean isTaken(int guess, ReuseGranularity reuse) throws FailureException {
     MemoryDisk claimed = new MemoryDisk(BLOCK);
     claimed.bytes()[0] = (byte) guess;
-    UnitPlan plan =
-        new UnitPlan(List.of(), List.of(new Step(1, 5 * PAGE), new Step(BLOCK - 1, Step.ZEROS)));
+    PatchWindowHeader plan =
+        new PatchWindowHeader(
+            List.of(),
+            List.of(
+                new PatchInstruction(1, 5 * PAGE),
+                new PatchInstruction(BLOCK - 1, PatchInstruction.ZEROS)));
     try (CheckedBlock buffer = new CheckedBlock(BLOCK)) {
       return new SegmentReceiver(claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
           .apply(
               MemoryPatch.unit(claimed.geometry(), 1, plan, new byte[0]),
-              new UnitApplier(older.asOlder(), reuse, StopSignal.NONE),
-              new UnitBuffers()::lend);
+              new PatchApplier(older.asOlder(), reuse, StopSignal.NONE),
+              new PatchBuffers()::lend);
     }
   }
 }

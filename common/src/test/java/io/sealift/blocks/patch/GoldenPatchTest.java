@@ -37,28 +37,32 @@ class GoldenPatchTest {
   @Test
   void aStoredUnitStillApplies() throws Exception {
     MemoryDisk newer = newer();
-    Unit unit = Unit.decode(newer.geometry(), 0, golden("unit"));
-    UnitPlan plan = UnitPlan.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), Reuse.ANY_BYTES);
+    PatchWindow unit = PatchWindow.decode(newer.geometry(), 0, golden("unit"));
+    PatchWindowHeader plan =
+        PatchWindowHeader.decode(
+            ByteBuffer.wrap(unit.bytes()), unit.blocks(), ReuseGranularity.ANY_BYTES);
 
     assertThat(plan.dictionary()).isNotEmpty();
-    assertThat(plan.steps()).extracting(Step::from).contains(9L * PAGE, 0L, Step.ZEROS, Step.NEW);
+    assertThat(plan.steps())
+        .extracting(PatchInstruction::from)
+        .contains(9L * PAGE, 0L, PatchInstruction.ZEROS, PatchInstruction.NEW);
     assertThat(
-            new UnitApplier(older.asOlder(), Reuse.ANY_BYTES, StopSignal.NONE)
-                .apply(unit, new UnitBuffers()))
+            new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE)
+                .apply(unit, new PatchBuffers()))
         .isEqualTo(newer.bytes());
   }
 
   @Test
   void aSurveyHasItsGoldenQuestionsAndAnswers() throws Exception {
     MemoryDisk newer = newer();
-    SurveyAnswers answers = MemoryPatch.answers(older, Reuse.ANY_BYTES);
-    try (Survey survey = MemoryPatch.survey(newer, Reuse.ANY_BYTES)) {
+    FingerprintResponder answers = MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange survey = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
       for (String name : List.of("outline", "prints")) {
-        assertThat(survey.question().orElseThrow()).isEqualTo(golden(name + ".question"));
-        assertThat(answers.answer(golden(name + ".question"))).isEqualTo(golden(name + ".answer"));
+        assertThat(survey.nextRequest().orElseThrow()).isEqualTo(golden(name + ".question"));
+        assertThat(answers.respond(golden(name + ".question"))).isEqualTo(golden(name + ".answer"));
         survey.accept(golden(name + ".answer"), newer::hashes);
       }
-      assertThat(survey.question()).isEmpty();
+      assertThat(survey.nextRequest()).isEmpty();
     }
   }
 }

@@ -1,11 +1,11 @@
 package io.sealift.blocks.patch;
 
+import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.blocks.disk.Frames;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Random;
 
 /** A small disk in memory, of which blocks can be damaged. */
-public final class MemoryDisk implements FileDisk.Bytes {
-  public static final int PAGE = Pages.BYTES;
+public final class MemoryDisk implements FileDisk.SparseFile {
+  public static final int PAGE = PageHasher.BYTES;
   public static final int BLOCK = 4 * PAGE;
   public static final int SEGMENT = 16 * BLOCK;
 
@@ -113,7 +113,7 @@ public final class MemoryDisk implements FileDisk.Bytes {
       }
 
       @Override
-      public Blocks dataBlocks(int segment) throws FailureException {
+      public BlockSet dataBlocks(int segment) throws FailureException {
         return plain.dataBlocks(segment);
       }
 
@@ -133,8 +133,8 @@ public final class MemoryDisk implements FileDisk.Bytes {
       @Override
       public int readFrame(int segment, int block, byte[] into) throws FailureException {
         int length = read(segment, block, into);
-        byte[] frame = new byte[Frames.bufferBytes(length)];
-        int shorter = isCompressed ? Frames.compress(into, length, frame) : length;
+        byte[] frame = new byte[BlockCompression.bufferBytes(length)];
+        int shorter = isCompressed ? BlockCompression.compress(into, length, frame) : length;
         System.arraycopy(frame, 0, into, 0, shorter < length ? shorter : 0);
         return Math.min(shorter, length);
       }
@@ -155,8 +155,8 @@ public final class MemoryDisk implements FileDisk.Bytes {
     return storedReads;
   }
 
-  public OlderVersion asOlder() {
-    return OlderVersion.of(stored());
+  public DeltaBase asOlder() {
+    return DeltaBase.of(stored());
   }
 
   @Override

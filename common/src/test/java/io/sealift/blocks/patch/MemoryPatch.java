@@ -2,7 +2,7 @@ package io.sealift.blocks.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** The units that turn one disk into another. All of them are checked against the limits. */
-public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
-  public static final Pages PAGES = new Pages(7);
+public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWindow> units) {
+  public static final PageHasher PAGES = new PageHasher(7);
 
   /** For page tables, whose files have no names. */
   public static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
@@ -26,13 +26,13 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
 
   /** How much a sender knows of the older version. */
   public enum Knowledge {
-    BYTES(Reuse.ANY_BYTES),
-    SURVEY(Reuse.ANY_BYTES),
-    WHOLE_PAGES(Reuse.WHOLE_PAGES);
+    BYTES(ReuseGranularity.ANY_BYTES),
+    SURVEY(ReuseGranularity.ANY_BYTES),
+    WHOLE_PAGES(ReuseGranularity.WHOLE_PAGES);
 
-    private final Reuse reuse;
+    private final ReuseGranularity reuse;
 
-    Knowledge(Reuse reuse) {
+    Knowledge(ReuseGranularity reuse) {
       this.reuse = reuse;
     }
   }
@@ -40,37 +40,38 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
   public static MemoryPatch of(MemoryDisk older, MemoryDisk newer, Knowledge knowledge)
       throws FailureException, MessageFormatException {
     if (knowledge == Knowledge.BYTES) {
-      try (PageTable table = table(older)) {
+      try (FingerprintTable table = table(older)) {
         return of(newer, table, older.asOlder(), ENOUGH_MEMORY);
       }
     }
-    try (Survey survey = survey(newer, knowledge.reuse)) {
+    try (FingerprintExchange survey = survey(newer, knowledge.reuse)) {
       var unused = complete(survey, answers(older, knowledge.reuse), newer::hashes);
-      return of(newer, survey.table().orElseThrow(), OlderVersion.none(), ENOUGH_MEMORY);
+      return of(newer, survey.table().orElseThrow(), DeltaBase.none(), ENOUGH_MEMORY);
     }
   }
 
-  static MemoryPatch of(MemoryDisk newer, PageTable table, OlderVersion bytes, long indexBytes)
+  static MemoryPatch of(MemoryDisk newer, FingerprintTable table, DeltaBase bytes, long indexBytes)
       throws FailureException, MessageFormatException {
-    OlderPages pages = new OlderPages(table, indexBytes, StopSignal.NONE);
-    UnitMaker maker = new UnitMaker(newer.disk(), Optional.of(pages), bytes, StopSignal.NONE);
-    UnitBuffers buffers = new UnitBuffers();
-    List<Unit> units = new ArrayList<>();
-    for (Blocks blocks : dataBlocks(newer)) {
+    DeltaBaseIndex pages = new DeltaBaseIndex(table, indexBytes, StopSignal.NONE);
+    PatchEncoder maker = new PatchEncoder(newer.disk(), Optional.of(pages), bytes, StopSignal.NONE);
+    PatchBuffers buffers = new PatchBuffers();
+    List<PatchWindow> units = new ArrayList<>();
+    for (BlockSet blocks : dataBlocks(newer)) {
       maker.make(blocks, buffers::lend, units::add);
     }
-    for (Unit unit : units) {
+    for (PatchWindow unit : units) {
       assertThat(unit.bytes().length)
-          .isLessThanOrEqualTo(Unit.maxBytes(newer.geometry()))
+          .isLessThanOrEqualTo(PatchWindow.maxBytes(newer.geometry()))
           .isLessThan((int) unit.blocks().bytes());
-      assertThat(unit.bytes().length % Unit.PADDING).isZero();
-      var unused = UnitPlan.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), table.reuse());
+      assertThat(unit.bytes().length % PatchWindow.PADDING).isZero();
+      var unused =
+          PatchWindowHeader.decode(ByteBuffer.wrap(unit.bytes()), unit.blocks(), table.reuse());
     }
     return new MemoryPatch(newer, table.reuse(), units);
   }
 
-  static List<Blocks> dataBlocks(MemoryDisk disk) throws FailureException {
-    List<Blocks> all = new ArrayList<>();
+  static List<BlockSet> dataBlocks(MemoryDisk disk) throws FailureException {
+    List<BlockSet> all = new ArrayList<>();
     for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
       all.add(disk.disk().dataBlocks(segment));
     }
@@ -78,28 +79,34 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
   }
 
   /** The table of a sender that has the older version. */
-  static PageTable table(MemoryDisk older) throws FailureException {
-    PageTable table = new PageTable(older.geometry(), PAGES, Reuse.ANY_BYTES, TEMPORARY);
-    for (Blocks blocks : dataBlocks(older)) {
+  static FingerprintTable table(MemoryDisk older) throws FailureException {
+    FingerprintTable table =
+        new FingerprintTable(older.geometry(), PAGES, ReuseGranularity.ANY_BYTES, TEMPORARY);
+    for (BlockSet blocks : dataBlocks(older)) {
       table.add(blocks, older.asOlder(), StopSignal.NONE);
     }
     return table;
   }
 
-  public static Survey survey(MemoryDisk newer, Reuse reuse) throws FailureException {
-    return new Survey(newer.list(), PAGES, reuse, TEMPORARY, Survey.MAX_OUTLINE_BYTES);
+  public static FingerprintExchange survey(MemoryDisk newer, ReuseGranularity reuse)
+      throws FailureException {
+    return new FingerprintExchange(
+        newer.list(), PAGES, reuse, TEMPORARY, FingerprintExchange.MAX_OUTLINE_BYTES);
   }
 
-  static SurveyAnswers answers(MemoryDisk older, Reuse reuse) {
-    return new SurveyAnswers(older.asOlder(), PAGES, reuse, StopSignal.NONE);
+  static FingerprintResponder answers(MemoryDisk older, ReuseGranularity reuse) {
+    return new FingerprintResponder(older.asOlder(), PAGES, reuse, StopSignal.NONE);
   }
 
   /** Asks all questions that are left, and returns their answers. */
-  static List<byte[]> complete(Survey survey, SurveyAnswers answers, Survey.NewerHashes hashes)
+  static List<byte[]> complete(
+      FingerprintExchange survey,
+      FingerprintResponder answers,
+      FingerprintExchange.NewerHashes hashes)
       throws FailureException, MessageFormatException {
     List<byte[]> all = new ArrayList<>();
-    for (var next = survey.question(); next.isPresent(); next = survey.question()) {
-      all.add(answers.answer(next.get()));
+    for (var next = survey.nextRequest(); next.isPresent(); next = survey.nextRequest()) {
+      all.add(answers.respond(next.get()));
       survey.accept(all.get(all.size() - 1), hashes);
     }
     return all;
@@ -110,13 +117,13 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
    * a link: the units, and the changed blocks that are in none of them.
    */
   long cost(MemoryDisk older) throws FailureException, MessageFormatException {
-    UnitApplier applier = new UnitApplier(older.asOlder(), reuse, StopSignal.NONE);
-    UnitBuffers buffers = new UnitBuffers();
-    List<Blocks> left = dataBlocks(newer);
+    PatchApplier applier = new PatchApplier(older.asOlder(), reuse, StopSignal.NONE);
+    PatchBuffers buffers = new PatchBuffers();
+    List<BlockSet> left = dataBlocks(newer);
     long cost = 0;
-    for (Unit sent : units) {
+    for (PatchWindow sent : units) {
       int segment = sent.blocks().segment();
-      Unit unit = Unit.decode(newer.geometry(), segment, sent.encode());
+      PatchWindow unit = PatchWindow.decode(newer.geometry(), segment, sent.encode());
       byte[] plain = applier.apply(unit, buffers);
       int at = 0;
       for (int block : unit.blocks().numbers()) {
@@ -127,7 +134,7 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
       left.set(segment, left.get(segment).without(unit.blocks().toBitSet()));
       cost += unit.bytes().length;
     }
-    for (Blocks blocks : left) {
+    for (BlockSet blocks : left) {
       for (int block : blocks.numbers()) {
         int at = (int) newer.geometry().blockOffset(blocks.segment(), block);
         cost += holds(older.bytes(), at, blocks, block) ? 0 : blocks.length(block);
@@ -136,7 +143,7 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
     return cost;
   }
 
-  private boolean holds(byte[] bytes, int at, Blocks blocks, int block) {
+  private boolean holds(byte[] bytes, int at, BlockSet blocks, int block) {
     int from = (int) newer.geometry().blockOffset(blocks.segment(), block);
     int length = blocks.length(block);
     return at + length <= bytes.length
@@ -149,9 +156,10 @@ public record MemoryPatch(MemoryDisk newer, Reuse reuse, List<Unit> units) {
   }
 
   /** A unit with any plan, for these first blocks of a disk. */
-  static Unit unit(SnapshotGeometry geometry, int blocks, UnitPlan plan, byte[] frame) {
+  static PatchWindow unit(
+      SnapshotGeometry geometry, int blocks, PatchWindowHeader plan, byte[] frame) {
     BitSet numbers = new BitSet();
     numbers.set(0, blocks);
-    return new Unit(new Blocks(geometry, 0, numbers), plan.encode(frame, frame.length));
+    return new PatchWindow(new BlockSet(geometry, 0, numbers), plan.encode(frame, frame.length));
   }
 }

@@ -20,14 +20,14 @@ class WithdrawnOlderVersionTest {
     MemoryDisk disk = new MemoryDisk(2 * BLOCK).put(0, 2 * BLOCK, 1);
 
     AtomicBoolean isDisabled = new AtomicBoolean();
-    OlderVersion.Opener opener =
+    DeltaBase.Opener opener =
         () -> {
           if (isDisabled.get()) {
             throw new FailureException(FailureCode.KEY_DISABLED, "disabled");
           }
           return disk.disk();
         };
-    try (OlderVersion older = OlderVersion.open(opener, disk.geometry())) {
+    try (DeltaBase older = DeltaBase.open(opener, disk.geometry())) {
       assertThat(older.read(0, new byte[PAGE], 0, PAGE)).isEqualTo(PAGE);
 
       isDisabled.set(true);
@@ -44,14 +44,14 @@ class WithdrawnOlderVersionTest {
   void anOutageOfTheKeyServiceIsNoWithdrawal() throws FailureException {
     MemoryDisk disk = new MemoryDisk(BLOCK).put(0, BLOCK, 1);
     AtomicBoolean isDown = new AtomicBoolean();
-    OlderVersion.Opener opener =
+    DeltaBase.Opener opener =
         () -> {
           if (isDown.get()) {
             throw new FailureException(FailureCode.KEY_SERVICE_UNAVAILABLE, "sealed");
           }
           return disk.disk();
         };
-    try (OlderVersion older = OlderVersion.open(opener, disk.geometry())) {
+    try (DeltaBase older = DeltaBase.open(opener, disk.geometry())) {
       isDown.set(true);
       await()
           .pollInSameThread()

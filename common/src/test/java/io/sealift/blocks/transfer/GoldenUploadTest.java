@@ -3,8 +3,8 @@ package io.sealift.blocks.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.disk.FileDisk;
+import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
-import io.sealift.blocks.patch.OlderVersion;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
@@ -46,15 +46,15 @@ class GoldenUploadTest {
 
     try (SealedChannel channel =
             new SealedChannel(bodies, TransferCipher.ofAgent(counting(32)), StopSignal.NONE);
-        OlderVersion version = older(older)) {
-      ChannelSource source = new ChannelSource(channel, GEOMETRY, 0, bytes -> {});
+        DeltaBase version = older(older)) {
+      ChannelSegmentSource source = new ChannelSegmentSource(channel, GEOMETRY, 0, bytes -> {});
       try {
         MemoryTransfer.receive(
             source,
             version,
             block ->
                 System.arraycopy(block.plain(), 0, written, block.number() * BLOCK, block.length()),
-            LinkSpeed.Way.UNCHANGED);
+            LinkSpeed.SendMode.UNCHANGED);
         source.done("a-1".getBytes(StandardCharsets.US_ASCII));
       } catch (FailureException e) {
         channel.refuse(409, e.getMessage() + "\n");
@@ -81,15 +81,15 @@ class GoldenUploadTest {
     return bytes;
   }
 
-  private static OlderVersion older(String kind) throws FailureException {
+  private static DeltaBase older(String kind) throws FailureException {
     MemoryDisk older = new MemoryDisk(disk().length);
     System.arraycopy(disk(), 0, older.bytes(), 0, disk().length);
     if (kind.equals("other")) {
       older.bytes()[9 * BLOCK] = 1;
     }
     return kind.equals("none")
-        ? OlderVersion.none()
-        : OlderVersion.open(() -> new FileDisk(older, GEOMETRY), GEOMETRY);
+        ? DeltaBase.none()
+        : DeltaBase.open(() -> new FileDisk(older, GEOMETRY), GEOMETRY);
   }
 
   private static byte[] golden(String name) throws IOException {
@@ -103,7 +103,7 @@ class GoldenUploadTest {
 
   /** A request that is complete before its answer starts. */
   private record Bodies(ByteBuffer request, ByteArrayOutputStream answer)
-      implements SealedChannel.Wire {
+      implements SealedChannel.ByteTransport {
     @Override
     public void write(ByteBuffer frame) {
       answer.write(frame.array(), frame.arrayOffset(), frame.position());

@@ -2,9 +2,9 @@ package io.sealift.blocks.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.transfer.LinkSpeed.Way;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.transfer.LinkSpeed.SendMode;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,22 +17,22 @@ class LinkSpeedTest {
 
   @ParameterizedTest
   @CsvSource({"AUTO, PATCH", "PLAIN, UNCHANGED", "COMPACT, PATCH", "FULL, UNCHANGED"})
-  void aSlowLinkIsUsedAsTheUserWishes(Transfer transfer, Way way) {
+  void aSlowLinkIsUsedAsTheUserWishes(TransferMode transfer, SendMode way) {
     link.measured(new LinkSpeed.Sample(BLOCK, Duration.ofMillis(125).toNanos()).isSlow());
 
-    assertThat(link.way(transfer, Long.MAX_VALUE)).isEqualTo(way);
+    assertThat(link.sendMode(transfer, Long.MAX_VALUE)).isEqualTo(way);
   }
 
   @Test
   void aShortDelayMakesNoLinkSlow() {
-    link.measured(new LinkSpeed.Sample(Pages.BYTES, Duration.ofMillis(9).toNanos()).isSlow());
+    link.measured(new LinkSpeed.Sample(PageHasher.BYTES, Duration.ofMillis(9).toNanos()).isSlow());
 
-    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNCHANGED);
+    assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNCHANGED);
   }
 
   @Test
   void aNewLinkIsMeasuredUnlessItsRateLimitIsLow() {
-    assertThat(link.way(Transfer.AUTO, LinkSpeed.FAST)).isEqualTo(Way.UNKNOWN);
-    assertThat(link.way(Transfer.AUTO, LinkSpeed.FAST - 1)).isEqualTo(Way.PATCH);
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeed.FAST)).isEqualTo(SendMode.UNKNOWN);
+    assertThat(link.sendMode(TransferMode.AUTO, LinkSpeed.FAST - 1)).isEqualTo(SendMode.PATCH);
   }
 }

@@ -31,7 +31,7 @@ final class MemoryLink {
   }
 
   /** One side's wire. */
-  final class End implements SealedChannel.Wire, AutoCloseable {
+  final class End implements SealedChannel.ByteTransport, AutoCloseable {
     private final Attacker attacker;
     private final List<byte[]> sent = new ArrayList<>();
     private final Deque<Byte> arrived = new ArrayDeque<>();

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.SegmentWriter;
+import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
 import io.sealift.blocks.patch.MemoryPatch;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.cipher.TransferCipher;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -38,7 +38,7 @@ final class MemoryTransfer {
   long receivedBytes;
 
   /** What the sender may do with blocks that it keeps compressed. */
-  Transfer mode = Transfer.AUTO;
+  TransferMode mode = TransferMode.AUTO;
 
   /** False for the agent of an export. */
   boolean makesUnits = true;
@@ -51,7 +51,7 @@ final class MemoryTransfer {
   /** Receives the segment. */
   @FunctionalInterface
   interface Receiving {
-    void from(ChannelSource source, SegmentWriter writer) throws FailureException;
+    void from(ChannelSegmentSource source, SegmentWriter writer) throws FailureException;
   }
 
   MemoryTransfer(MemoryDisk newer, MemoryLink.Attacker ofAnswers, MemoryLink.Attacker ofRequests) {
@@ -64,7 +64,7 @@ final class MemoryTransfer {
     this(newer, MemoryLink.Attacker.NONE, MemoryLink.Attacker.NONE);
   }
 
-  MemoryTransfer onto(MemoryDisk older, LinkSpeed.Way way) {
+  MemoryTransfer onto(MemoryDisk older, LinkSpeed.SendMode way) {
     return run((source, writer) -> receive(source, older.asOlder(), writer, way));
   }
 
@@ -74,8 +74,9 @@ final class MemoryTransfer {
     try (MemoryLink.End wire = link.receiver;
         SealedChannel channel =
             new SealedChannel(wire, TransferCipher.ofClient(KEY), StopSignal.NONE)) {
-      ChannelSource source =
-          new ChannelSource(channel, newer.disk().geometry(), 0, bytes -> receivedBytes += bytes);
+      ChannelSegmentSource source =
+          new ChannelSegmentSource(
+              channel, newer.disk().geometry(), 0, bytes -> receivedBytes += bytes);
       receiving.from(source, this::write);
       source.done(new byte[0]);
     } catch (FailureException e) {
@@ -90,11 +91,11 @@ final class MemoryTransfer {
         SealedChannel channel =
             new SealedChannel(wire, TransferCipher.ofAgent(KEY), StopSignal.NONE);
         Disk disk = newer.stored();
-        UploadPatch patch =
-            new UploadPatch(
-                MemoryPatch.survey(newer, Reuse.ANY_BYTES),
+        UploadPatchSender patch =
+            new UploadPatchSender(
+                MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES),
                 newer::hashes,
-                new UnitPool(0),
+                new PatchBufferPool(0),
                 1 << 20)) {
       var unused =
           new SegmentSender(disk, newer.hashes(0), Optional.of(patch).filter(own -> makesUnits))
@@ -118,19 +119,19 @@ final class MemoryTransfer {
     System.arraycopy(plain, 0, written, offset, length);
   }
 
-  static SegmentReceiver receiver(ChannelSource source, SegmentWriter writer) {
+  static SegmentReceiver receiver(ChannelSegmentSource source, SegmentWriter writer) {
     return new SegmentReceiver(
         source.hashes(), writer, new CheckedBlock(MemoryDisk.BLOCK), StopSignal.NONE);
   }
 
   /** The steps of an agent that receives an import. */
   static void receive(
-      ChannelSource source, OlderVersion older, SegmentWriter writer, LinkSpeed.Way way)
+      ChannelSegmentSource source, DeltaBase older, SegmentWriter writer, LinkSpeed.SendMode way)
       throws FailureException {
     SegmentReceiver receiver = receiver(source, writer);
     receiver.take(older);
     if (receiver.wantsPatch(source, new LinkSpeed(), way)) {
-      source.patch(receiver, older, MemoryPatch.PAGES, new UnitBuffers()::lend, StopSignal.NONE);
+      source.patch(receiver, older, MemoryPatch.PAGES, new PatchBuffers()::lend, StopSignal.NONE);
     }
     receiver.fetch(receiver.missing(), source);
   }
@@ -153,6 +154,6 @@ final class MemoryTransfer {
    */
   static void warmUp() {
     MemoryDisk disk = new MemoryDisk(MemoryDisk.BLOCK).put(0, MemoryDisk.PAGE, 1);
-    new MemoryTransfer(disk).onto(new MemoryDisk(1), LinkSpeed.Way.PATCH).assertDelivered();
+    new MemoryTransfer(disk).onto(new MemoryDisk(1), LinkSpeed.SendMode.PATCH).assertDelivered();
   }
 }

@@ -6,12 +6,12 @@ import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
 import io.sealift.blocks.patch.MemoryPatch;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.transfer.LinkSpeed.Way;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.transfer.LinkSpeed.SendMode;
 import io.sealift.blocks.transfer.MemoryLink.Attacker;
 import io.sealift.blocks.transfer.SealedChannel.Kind;
 import io.sealift.model.FailureCode;
@@ -98,7 +98,7 @@ class SealedChannelTest {
   @ParameterizedTest
   @EnumSource(Change.class)
   void everyChangedAnswerFailsBothSides(Change change) {
-    for (Way way : List.of(Way.UNCHANGED, Way.PATCH)) {
+    for (SendMode way : List.of(SendMode.UNCHANGED, SendMode.PATCH)) {
       List<byte[]> frames =
           new MemoryTransfer(newer).onto(older, way).assertDelivered().link.sender.sent();
       assertThat(frames).hasSizeGreaterThan(2);
@@ -115,7 +115,7 @@ class SealedChannelTest {
   @ParameterizedTest
   @EnumSource(Change.class)
   void everyChangedRequestFailsTheSender(Change change) {
-    for (Way way : List.of(Way.UNCHANGED, Way.PATCH)) {
+    for (SendMode way : List.of(SendMode.UNCHANGED, SendMode.PATCH)) {
       List<byte[]> frames =
           new MemoryTransfer(newer).onto(older, way).assertDelivered().link.receiver.sent();
       assertThat(frames).hasSizeGreaterThan(1);
@@ -200,7 +200,7 @@ class SealedChannelTest {
   @Test
   void noPlainByteAndNoHashIsOnTheWire() throws FailureException {
     MemoryTransfer transfer =
-        new MemoryTransfer(newer).onto(older, Way.UNCHANGED).assertDelivered();
+        new MemoryTransfer(newer).onto(older, SendMode.UNCHANGED).assertDelivered();
     HexFormat hex = HexFormat.of();
 
     assertThat(
@@ -251,7 +251,7 @@ class SealedChannelTest {
                         MemoryTransfer.receiver(source, block -> {}),
                         older.asOlder(),
                         MemoryPatch.PAGES,
-                        new UnitBuffers()::lend,
+                        new PatchBuffers()::lend,
                         StopSignal.NONE);
                   }
                 });
@@ -267,7 +267,7 @@ class SealedChannelTest {
         new MemoryTransfer(newer)
             .run(
                 (source, writer) ->
-                    source.fetch(new Blocks(newer.geometry(), 0, hole), (block, frame) -> {}));
+                    source.fetch(new BlockSet(newer.geometry(), 0, hole), (block, frame) -> {}));
 
     assertThat(transfer.senderFailure.orElseThrow()).hasMessageContaining("without data");
   }
@@ -281,10 +281,11 @@ class SealedChannelTest {
     sender.send(Kind.UNIT, HexFormat.of().parseHex(first));
     sender.send(Kind.UNIT, HexFormat.of().parseHex(second));
     link.sender.close();
-    ChannelSource source = new ChannelSource(client(), newer.geometry(), 0, bytes -> {});
+    ChannelSegmentSource source =
+        new ChannelSegmentSource(client(), newer.geometry(), 0, bytes -> {});
 
     assertThatThrownBy(
-            () -> MemoryTransfer.receive(source, OlderVersion.none(), block -> {}, Way.PATCH))
+            () -> MemoryTransfer.receive(source, DeltaBase.none(), block -> {}, SendMode.PATCH))
         .hasMessage("a unit has blocks that are not wanted");
   }
 

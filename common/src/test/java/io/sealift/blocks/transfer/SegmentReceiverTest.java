@@ -5,14 +5,14 @@ import static io.sealift.blocks.patch.MemoryDisk.PAGE;
 import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.MemoryDisk;
 import io.sealift.blocks.patch.MemoryPatch;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.Unit;
-import io.sealift.blocks.patch.UnitApplier;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.transfer.LinkSpeed.Way;
+import io.sealift.blocks.patch.PatchApplier;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.blocks.patch.ReuseGranularity;
+import io.sealift.blocks.transfer.LinkSpeed.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -59,7 +59,7 @@ class SegmentReceiverTest {
     }
     after.bytes()[after.bytes().length - 1] = 1;
 
-    for (Way way : Way.values()) {
+    for (SendMode way : SendMode.values()) {
       new MemoryTransfer(after).onto(before, way).assertDelivered();
     }
   }
@@ -73,13 +73,13 @@ class SegmentReceiverTest {
     disk.put(offset, Math.min(length, disk.bytes().length - offset), seed);
   }
 
-  private long received(Way way) {
+  private long received(SendMode way) {
     return new MemoryTransfer(newer).onto(older, way).assertDelivered().receivedBytes;
   }
 
   @ParameterizedTest
-  @EnumSource(Way.class)
-  void anEqualSegmentCostsNoBlock(Way way) {
+  @EnumSource(SendMode.class)
+  void anEqualSegmentCostsNoBlock(SendMode way) {
     assertThat(received(way)).isZero();
   }
 
@@ -87,14 +87,14 @@ class SegmentReceiverTest {
   void aChangedByteCostsItsBlockOnAFastLink() {
     newer.bytes()[3 * BLOCK + 5] ^= 1;
 
-    assertThat(received(Way.UNCHANGED)).isEqualTo(BLOCK);
+    assertThat(received(SendMode.UNCHANGED)).isEqualTo(BLOCK);
   }
 
   @Test
   void aChangedByteCostsItsPageOnASlowLink() {
     newer.bytes()[3 * BLOCK + 5] ^= 1;
 
-    assertThat(received(Way.PATCH)).isBetween((long) PAGE, (long) PAGE + OVERHEAD);
+    assertThat(received(SendMode.PATCH)).isBetween((long) PAGE, (long) PAGE + OVERHEAD);
   }
 
   @Test
@@ -102,21 +102,21 @@ class SegmentReceiverTest {
     older.put(SEGMENT + PAGE, 6 * BLOCK, 2);
     newer.put(0, 6 * BLOCK, 2);
 
-    assertThat(received(Way.PATCH)).isLessThan(OVERHEAD);
+    assertThat(received(SendMode.PATCH)).isLessThan(OVERHEAD);
   }
 
   @Test
   void dataOfTheOlderVersionDoesNotFillAHole() {
     Arrays.fill(newer.bytes(), BLOCK, 2 * BLOCK, (byte) 0);
 
-    MemoryTransfer transfer = new MemoryTransfer(newer).onto(older, Way.PATCH);
+    MemoryTransfer transfer = new MemoryTransfer(newer).onto(older, SendMode.PATCH);
 
     assertThat(transfer.assertDelivered().writtenBlocks.get(1)).isFalse();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"UNCHANGED", "PATCH"})
-  void damageInTheOlderVersionCostsOnlyTheDamagedBlock(Way way) {
+  void damageInTheOlderVersionCostsOnlyTheDamagedBlock(SendMode way) {
     older.damage(2);
 
     assertThat(received(way)).isBetween((long) BLOCK, (long) BLOCK + OVERHEAD);
@@ -124,19 +124,19 @@ class SegmentReceiverTest {
 
   @Test
   void anOlderVersionThatDoesNotOpenHoldsNothing() throws FailureException {
-    OlderVersion.Opener gone =
+    DeltaBase.Opener gone =
         () -> {
           throw new FailureException(FailureCode.SOURCE_GONE, "gone");
         };
 
-    try (OlderVersion version = OlderVersion.open(gone, newer.geometry())) {
+    try (DeltaBase version = DeltaBase.open(gone, newer.geometry())) {
       assertThat(version.isPresent()).isFalse();
     }
   }
 
   @ParameterizedTest
-  @EnumSource(Way.class)
-  void damageAtTheSenderFailsTheTransfer(Way way) {
+  @EnumSource(SendMode.class)
+  void damageAtTheSenderFailsTheTransfer(SendMode way) {
     newer.put(2 * BLOCK, BLOCK, 2);
     MemoryTransfer transfer = new MemoryTransfer(newer.damage(2)).onto(older, way);
 
@@ -158,16 +158,16 @@ class SegmentReceiverTest {
   }
 
   /** Returns the blocks that must be fetched whole after this unit. */
-  private List<Integer> missingAfter(Unit unit) {
+  private List<Integer> missingAfter(PatchWindow unit) {
     List<Integer> missing = new ArrayList<>();
     new MemoryTransfer(newer)
         .run(
             (source, writer) -> {
               SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
               receiver.take(older.asOlder());
-              UnitApplier applier =
-                  new UnitApplier(older.asOlder(), Reuse.ANY_BYTES, StopSignal.NONE);
-              boolean isComplete = receiver.apply(unit, applier, new UnitBuffers()::lend);
+              PatchApplier applier =
+                  new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE);
+              boolean isComplete = receiver.apply(unit, applier, new PatchBuffers()::lend);
               Arrays.stream(receiver.missing().numbers()).forEach(missing::add);
               assertThat(isComplete).isEqualTo(missing.isEmpty());
               receiver.fetch(receiver.missing(), source);
@@ -180,7 +180,7 @@ class SegmentReceiverTest {
   @Test
   void aUnitDoesNotWriteABlockAgain() throws Exception {
     newer.put(0, PAGE, 2).put(5 * BLOCK, PAGE, 3);
-    Unit unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    PatchWindow unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
     older.put(0, PAGE, 2);
 
     assertThat(missingAfter(unit)).isEmpty();
@@ -190,8 +190,8 @@ class SegmentReceiverTest {
   void aFastLinkDoesNotSearch() {
     newer.copy(1, 8 * BLOCK - 1, older, 0);
 
-    assertThat(received(Way.UNCHANGED)).isEqualTo(8 * BLOCK);
-    assertThat(received(Way.PATCH)).isLessThan(BLOCK);
+    assertThat(received(SendMode.UNCHANGED)).isEqualTo(8 * BLOCK);
+    assertThat(received(SendMode.PATCH)).isLessThan(BLOCK);
   }
 
   /**
@@ -208,7 +208,7 @@ class SegmentReceiverTest {
     // The image has no data here, so not even the secret's place may matter.
     older.put((9 + (int) seed) * BLOCK, PAGE, 20 + seed);
     return new MemoryTransfer(newer)
-        .onto(older, Way.UNCHANGED).assertDelivered().link.receiver.sent().stream()
+        .onto(older, SendMode.UNCHANGED).assertDelivered().link.receiver.sent().stream()
             .map(HexFormat.of()::formatHex)
             .toList();
   }
@@ -217,7 +217,7 @@ class SegmentReceiverTest {
   void pagesThatChangeAfterTheyWereIndexedAreReceived() throws Exception {
     older.put(SEGMENT, 2 * BLOCK, 2);
     newer.put(0, 2 * BLOCK, 2);
-    Unit unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    PatchWindow unit = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
     assertThat(missingAfter(unit)).isEmpty();
 
     older.put(SEGMENT + BLOCK + PAGE, PAGE, 3);
@@ -242,7 +242,7 @@ class SegmentReceiverTest {
                           source.fetch(blocks, arrivals).bytes(),
                           TimeUnit.MILLISECONDS.toNanos(millis.next()));
               SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
-              assertThat(receiver.wantsPatch(timed, link, Way.UNKNOWN)).isEqualTo(isSlow);
+              assertThat(receiver.wantsPatch(timed, link, SendMode.UNKNOWN)).isEqualTo(isSlow);
               assertThat(receiver.missing().count()).isEqualTo(8 - measured);
               receiver.fetch(receiver.missing(), source);
             })
@@ -253,7 +253,7 @@ class SegmentReceiverTest {
   void aMalformedUnitIsReplacedByUnchangedBlocks() throws FailureException {
     newer.put(0, 2 * BLOCK, 2);
 
-    assertThat(missingAfter(new Unit(newer.hashes(0).blocks(), new byte[100])))
+    assertThat(missingAfter(new PatchWindow(newer.hashes(0).blocks(), new byte[100])))
         .containsExactly(0, 1);
   }
 }

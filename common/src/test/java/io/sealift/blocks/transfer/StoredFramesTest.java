@@ -5,10 +5,10 @@ import static io.sealift.blocks.patch.MemoryDisk.SEGMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.patch.MemoryDisk;
-import io.sealift.blocks.transfer.LinkSpeed.Way;
+import io.sealift.blocks.transfer.LinkSpeed.SendMode;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,18 +33,19 @@ class StoredFramesTest {
 
   @ParameterizedTest
   @CsvSource({"AUTO, true", "COMPACT, true", "PLAIN, false", "FULL, false"})
-  void blocksCrossCompressedOnlyIfTheModeAllowsIt(Transfer mode, boolean isShorter) {
+  void blocksCrossCompressedOnlyIfTheModeAllowsIt(TransferMode mode, boolean isShorter) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
     transfer.mode = mode;
 
-    long bytes = transfer.onto(new MemoryDisk(1), Way.UNCHANGED).assertDelivered().receivedBytes;
+    long bytes =
+        transfer.onto(new MemoryDisk(1), SendMode.UNCHANGED).assertDelivered().receivedBytes;
 
     assertThat(bytes).isBetween(isShorter ? 1600L : SEGMENT, isShorter ? 3200L : SEGMENT);
   }
 
   @ParameterizedTest
-  @EnumSource(Way.class)
-  void aForgedBlockIsNeverWritten(Way way) {
+  @EnumSource(SendMode.class)
+  void aForgedBlockIsNeverWritten(SendMode way) {
     MemoryTransfer transfer = new MemoryTransfer(newer.forge(5)).onto(new MemoryDisk(1), way);
 
     assertThat(transfer.receiverFailure.map(FailureException::code))
@@ -57,7 +58,7 @@ class StoredFramesTest {
     LinkSpeed link = new LinkSpeed();
 
     assertThat(measuredBlocks(link, 0)).isEqualTo(16);
-    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.UNKNOWN);
+    assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.UNKNOWN);
   }
 
   /** Otherwise a disk with few changes in each segment would never be sent as a patch. */
@@ -66,7 +67,7 @@ class StoredFramesTest {
     LinkSpeed link = new LinkSpeed();
 
     assertThat(measuredBlocks(link, 50)).isEqualTo(2);
-    assertThat(link.way(Transfer.AUTO, Long.MAX_VALUE)).isEqualTo(Way.PATCH);
+    assertThat(link.sendMode(TransferMode.AUTO, Long.MAX_VALUE)).isEqualTo(SendMode.PATCH);
   }
 
   /** Returns how many blocks are fetched to measure a link on which each fetch takes this long. */
@@ -79,19 +80,20 @@ class StoredFramesTest {
                   new LinkSpeed.Sample(
                       source.fetch(blocks, arrivals).bytes(),
                       TimeUnit.MILLISECONDS.toNanos(millis));
-          var unused = MemoryTransfer.receiver(source, writer).wantsPatch(timed, link, Way.UNKNOWN);
+          var unused =
+              MemoryTransfer.receiver(source, writer).wantsPatch(timed, link, SendMode.UNKNOWN);
         });
     return transfer.writtenBlocks.cardinality();
   }
 
   @ParameterizedTest
   @CsvSource({"PLAIN, true", "FULL, true", "COMPACT, false"})
-  void aSenderThatMayNotMakeUnitsRefusesTheirRequest(Transfer mode, boolean makesUnits) {
+  void aSenderThatMayNotMakeUnitsRefusesTheirRequest(TransferMode mode, boolean makesUnits) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
     transfer.mode = mode;
     transfer.makesUnits = makesUnits;
 
-    assertThat(transfer.onto(new MemoryDisk(1), Way.PATCH).senderFailure.orElseThrow())
+    assertThat(transfer.onto(new MemoryDisk(1), SendMode.PATCH).senderFailure.orElseThrow())
         .hasMessage("did not expect this message: WANT_UNITS");
     assertThat(transfer.link.sender.sent()).as("only the list of blocks").hasSize(1);
   }

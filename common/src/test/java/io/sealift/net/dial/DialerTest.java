@@ -130,10 +130,10 @@ class DialerTest {
     kept(new Socket(all[0], port));
     kept(new Socket(all[0], port));
     var race =
-        new AddressRace(
+        new HappyEyeballs(
             Dialer.of(new Endpoint("north.invalid", port)), LONG, name -> all, socket -> socket);
 
-    try (Dialed dialed = race.run(() -> {})) {
+    try (DialedConnection dialed = race.run(() -> {})) {
       assertThat(dialed.way().address()).contains(all[2]);
     }
   }
@@ -146,7 +146,7 @@ class DialerTest {
             List.of(
                 local(server("stranger")), local(kept(new ServerSocket(0)).getLocalPort()), right));
 
-    try (Dialed dialed = dialer.openTls(trust, LONG, LONG)) {
+    try (DialedConnection dialed = dialer.openTls(trust, LONG, LONG)) {
       assertThat(dialed.way().endpoint()).isEqualTo(right);
     }
   }
@@ -166,7 +166,7 @@ class DialerTest {
     int port = server("north.invalid");
     Dialer dialer = Dialer.of(new Endpoint("north.invalid", port)).orThrough(proxy(port));
 
-    try (Dialed dialed = dialer.openTls(trust, LONG, LONG)) {
+    try (DialedConnection dialed = dialer.openTls(trust, LONG, LONG)) {
       assertThat(dialed.socket().getInputStream().read()).isEqualTo(7);
       assertThat(atProxy).contains("Proxy-Authorization: " + Urls.basic("me:secret"));
       assertThatThrownBy(() -> dialed.way().toPort(9102).open(LONG))
@@ -180,8 +180,9 @@ class DialerTest {
   void aProxyIsNotBlamedForAServerThatWasReachedWithoutIt() throws Exception {
     ServerSocket server = kept(new ServerSocket(0));
     Endpoint agent = local(server.getLocalPort());
-    Way proxied = Way.of(agent, proxy(443).proxyFor(URI.create("https://north.invalid")));
-    Dialer dialer = new Dialer(List.of(Way.of(agent, Optional.empty()), proxied));
+    DialRoute proxied =
+        DialRoute.of(agent, proxy(443).proxyFor(URI.create("https://north.invalid")));
+    Dialer dialer = new Dialer(List.of(DialRoute.of(agent, Optional.empty()), proxied));
     dialer.open(LONG).close();
 
     server.close();

@@ -38,19 +38,19 @@ class HttpCallTest {
     server.close();
   }
 
-  private Future<HttpAnswer> call(Duration timeout) throws IOException {
+  private Future<BufferedResponse> call(Duration timeout) throws IOException {
     URI uri = URI.create("http://127.0.0.1:" + server.getLocalPort());
     HttpCall call =
         new HttpCall(
             "GET", uri, Map.of(), HttpTarget.of(uri, Optional.empty(), Proxies.NONE), timeout);
-    FutureTask<HttpAnswer> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
+    FutureTask<BufferedResponse> answer = new FutureTask<>(() -> call.send(new byte[0], BYTES));
     new Thread(answer).start();
     return answer;
   }
 
   @Test
   void anAnswerThatKeepsMovingMayTakeLongerThanTheTimeout() throws Exception {
-    Future<HttpAnswer> answer = call(Duration.ofSeconds(3));
+    Future<BufferedResponse> answer = call(Duration.ofSeconds(3));
     try (Socket socket = server.accept()) {
       socket.getOutputStream().write(HEAD.getBytes(US_ASCII));
       socket.setSoTimeout(100);
@@ -68,7 +68,7 @@ class HttpCallTest {
   @ParameterizedTest
   @ValueSource(strings = {"", HEAD + "x"})
   void anAnswerThatStopsIsGivenUpAndItsConnectionIsClosed(String beginning) throws Exception {
-    Future<HttpAnswer> answer = call(Duration.ofMillis(500));
+    Future<BufferedResponse> answer = call(Duration.ofMillis(500));
     try (Socket socket = server.accept()) {
       socket.getOutputStream().write(beginning.getBytes(US_ASCII));
 

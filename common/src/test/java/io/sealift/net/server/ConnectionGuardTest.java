@@ -54,8 +54,8 @@ class ConnectionGuardTest {
       return new InetSocketAddress(SERVER, 443);
     }
 
-    ConnectionGuard.Place place() {
-      return ConnectionGuard.placeOf(this);
+    ConnectionGuard.GuardedConnection place() {
+      return ConnectionGuard.connectionOf(this);
     }
 
     boolean isAlive() {
@@ -103,7 +103,7 @@ class ConnectionGuardTest {
   @Test
   void theOldestThatWaitsGoesFirst() {
     List<Connection> first = open(GREEDY, 3);
-    first.get(0).place().arrived();
+    first.get(0).place().requestReceived();
 
     open(GREEDY);
     assertThat(lost()).containsExactly(first.get(1));
@@ -114,7 +114,7 @@ class ConnectionGuardTest {
   @Test
   void whoHasTheMostLosesOneEvenWhileItIsServed() {
     List<Connection> served = open(GREEDY, 3);
-    served.forEach(connection -> connection.place().arrived());
+    served.forEach(connection -> connection.place().requestReceived());
 
     open(OTHER);
     assertThat(lost()).containsExactly(served.get(0));
@@ -122,7 +122,7 @@ class ConnectionGuardTest {
 
   @Test
   void whoIsServedKeepsTheConnectionWhenTheSameClientOpensMore() {
-    open(GREEDY, 3).forEach(connection -> connection.place().arrived());
+    open(GREEDY, 3).forEach(connection -> connection.place().requestReceived());
 
     Connection fourth = open(GREEDY);
     assertThat(lost()).containsExactly(fourth);
@@ -216,7 +216,7 @@ class ConnectionGuardTest {
   @Test
   void furtherRequestsWithoutCredentialsCountAsNewConnections() {
     pause = Duration.ZERO;
-    ConnectionGuard.Place place = open(GREEDY).place();
+    ConnectionGuard.GuardedConnection place = open(GREEDY).place();
 
     assertThat(IntStream.range(0, 1000).filter(n -> place.admitsRequest())).hasSize(KNOWN_PLACES);
     place.authenticated();
@@ -259,9 +259,9 @@ class ConnectionGuardTest {
 
     Connection served = open(GREEDY);
     served.place().authenticated();
-    served.place().arrived();
+    served.place().requestReceived();
     assertThat(served.isAliveAfter(1000)).isTrue();
-    served.place().answered();
+    served.place().responseSent();
     assertThat(served.isAliveAfter(69)).isTrue();
     assertThat(served.isAliveAfter(1)).isFalse();
   }
@@ -270,7 +270,7 @@ class ConnectionGuardTest {
   void aClosedConnectionHasNoDeadline() {
     Connection gone = open(GREEDY);
     gone.close().syncUninterruptibly();
-    gone.place().answered();
+    gone.place().responseSent();
 
     assertThat(gone.runScheduledPendingTasks()).isEqualTo(-1);
   }

@@ -102,7 +102,7 @@ class BackupDirectoryTest {
   @Test
   void expiredBackupsGoAlthoughTheDiskIsFullButOneInTransitStays() throws IOException {
     add("a", 0, 1, 2);
-    List<BackupDirectory.Stored> all = directory.list();
+    List<BackupDirectory.StoredBackup> all = directory.list();
 
     assertThatThrownBy(
             () ->

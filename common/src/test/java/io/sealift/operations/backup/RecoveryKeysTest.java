@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RecoveryKeysTest {
   private final RecoveryKey first = SealedBackupTest.KEY;
-  private final RecoveryKey second = RecoveryKey.draw();
-  private final RecoveryKey third = RecoveryKey.draw();
+  private final RecoveryKey second = RecoveryKey.generate();
+  private final RecoveryKey third = RecoveryKey.generate();
 
   @Test
   void aKeyIsFoundInATextUnlessItHasATypo() {

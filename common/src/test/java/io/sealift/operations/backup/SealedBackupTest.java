@@ -38,7 +38,7 @@ class SealedBackupTest {
           .hasEntrySatisfying("part", part -> assertThat(part.text("file")).isEqualTo("x"));
       assertThat(plain.readAllBytes()).containsExactly(7);
     }
-    assertThatThrownBy(() -> backup.content(RecoveryKey.draw(), MAKER))
+    assertThatThrownBy(() -> backup.content(RecoveryKey.generate(), MAKER))
         .hasMessageContaining(KEY.publicHalf().fingerprint());
   }
 
@@ -64,7 +64,7 @@ class SealedBackupTest {
   void thePublicKeyIsNotEnoughToMakeABackup() throws IOException {
     byte[] forged =
         SealedBackup.seal(
-            label("a"), KEY.publicHalf(), RecoveryKey.draw().headOffice(), new byte[1]);
+            label("a"), KEY.publicHalf(), RecoveryKey.generate().headOffice(), new byte[1]);
 
     assertThatThrownBy(() -> BackupParts.of(SealedBackup.read("file", forged), KEY))
         .hasMessageContaining("is forged");

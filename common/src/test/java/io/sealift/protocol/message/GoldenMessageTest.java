@@ -106,8 +106,8 @@ class GoldenMessageTest {
                 AwayPeriod.Cause.LINK_DOWN,
                 at,
                 at.plusSeconds(60),
-                Optional.of(new Quotation("no route")))),
-        List.of(new Quotation("INFO region agent ready")));
+                Optional.of(new UntrustedText("no route")))),
+        List.of(new UntrustedText("INFO region agent ready")));
   }
 
   private static <M> Stream<Golden<?>> of(Class<M> family, List<M> messages) {

@@ -113,7 +113,7 @@ class NeighbouringReleaseTest {
     assertThat(JsonMessageCodec.outline(bytes(task), AnyTask.class).head()).isEqualTo(known.head());
   }
 
-  private record AnyTask(TaskHead head) {}
+  private record AnyTask(TaskHeader head) {}
 
   @ParameterizedTest
   @MethodSource("families")

@@ -27,7 +27,7 @@ final class TestBackupMessages {
             Optional.of(held),
             Optional.of("e".repeat(32)),
             4,
-            Optional.of(new Quotation("the disk is full"))),
+            Optional.of(new UntrustedText("the disk is full"))),
         new AgentMessage.KeyRingSaved(agent, south, "U0xCSw=="));
   }
 

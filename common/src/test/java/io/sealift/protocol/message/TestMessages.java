@@ -1,5 +1,6 @@
 package io.sealift.protocol.message;
 
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
@@ -10,7 +11,6 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -20,8 +20,8 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
 import java.time.Instant;
@@ -41,7 +41,7 @@ final class TestMessages {
   private static final AttemptId ATTEMPT = new AttemptId("a-77");
   private static final AgentId AGENT = new AgentId("south-1");
   private static final KeyId KEY = new KeyId("key-9");
-  private static final TaskHead HEAD = new TaskHead(new TaskId("t-1"), 2, JOB, SOUTH);
+  private static final TaskHeader HEAD = new TaskHeader(new TaskId("t-1"), 2, JOB, SOUTH);
   static final StoreIdentity STORE =
       new StoreIdentity(new StoreId("st-70"), Optional.of(new ClusterId("cl-1")));
   private static final SealId SEAL = new SealId("c-5eal");
@@ -86,7 +86,7 @@ final class TestMessages {
             "cd".repeat(32),
             "k.pull.s",
             "k.grant.s",
-            Transfer.AUTO,
+            TransferMode.AUTO,
             Optional.of(new SnapshotId("s-older")),
             Optional.of(new TaskMessage.Patch(true, false))),
         new TaskMessage.CommitTarget(
@@ -120,7 +120,11 @@ final class TestMessages {
             HEAD.region(),
             List.of(new ReportMessage.RunningAttempt(HEAD, ATTEMPT, 4_194_304))),
         new ReportMessage.AttemptFailed(
-            HEAD, ATTEMPT, AGENT, FailureCode.NO_SPACE, new Quotation("store of south is full")),
+            HEAD,
+            ATTEMPT,
+            AGENT,
+            FailureCode.NO_SPACE,
+            new UntrustedText("store of south is full")),
         new ReportMessage.TargetPrepared(HEAD, ATTEMPT, AGENT, List.of(PREPARED)),
         new ReportMessage.SegmentSealed(
             HEAD,
@@ -138,7 +142,8 @@ final class TestMessages {
             AGENT,
             72,
             37_748_736,
-            List.of(new SnapshotProblem(SNAPSHOT, true, new Quotation("block 3 does not open")))),
+            List.of(
+                new SnapshotProblem(SNAPSHOT, true, new UntrustedText("block 3 does not open")))),
         new ReportMessage.DamageSuspected(AGENT, SOUTH, SNAPSHOT, 3),
         new ReportMessage.KeyChanged(HEAD, ATTEMPT, AGENT, DESCRIBED),
         new ReportMessage.StoreInventory(AGENT, SOUTH, List.of(SNAPSHOT)),
@@ -157,12 +162,12 @@ final class TestMessages {
                     Optional.of(ACCOUNT),
                     COMMITTED,
                     new CatalogText("{}"),
-                    Optional.of(new Quotation("segment 1 is missing")))),
+                    Optional.of(new UntrustedText("segment 1 is missing")))),
             List.of(
                 new ManifestProblem(
                     new SnapshotId("s-t2"),
                     FailureCode.KEY_DISABLED,
-                    new Quotation("the key is disabled"),
+                    new UntrustedText("the key is disabled"),
                     Optional.of(KEY),
                     Optional.of(2)))),
         new ReportMessage.NumberSeen(AGENT, SOUTH, "{}", "c2lnbmVk"),
@@ -212,7 +217,7 @@ final class TestMessages {
         new DirectiveMessage.RegionRemoved(SOUTH),
         new DirectiveMessage.AgentAddress((AgentMessage.AgentRegistered) agents().get(0), false),
         new DirectiveMessage.RegionDirective(SOUTH, Optional.of(65_536L), Optional.of(NORTH)),
-        new DirectiveMessage.RightWithdrawn(Right.accessKey("ak-1")));
+        new DirectiveMessage.RightWithdrawn(AccessRight.accessKey("ak-1")));
   }
 
   static List<AgentMessage> agents() {
@@ -255,7 +260,7 @@ final class TestMessages {
                     NORTH,
                     "ab12",
                     new Endpoint("north.example", 9102),
-                    Optional.of(new Quotation("no answer")),
+                    Optional.of(new UntrustedText("no answer")),
                     0,
                     Optional.of(65_536L)))),
         new AgentMessage.ViewApplied(
@@ -277,13 +282,14 @@ final class TestMessages {
             7,
             "cd34",
             List.of(
-                new HostKey("ak-1", acme, "c2lnbg==", List.of("web"), Optional.of(NOON), "auto")),
+                new HostAccessKey(
+                    "ak-1", acme, "c2lnbg==", List.of("web"), Optional.of(NOON), "auto")),
             List.of(
                 new KeyJson(
                     new KeyId(KeyId.PREFIX + "1"),
                     "vms",
                     SOUTH,
-                    Open.of(KeyState.ENABLED),
+                    OpenEnum.of(KeyState.ENABLED),
                     1,
                     Optional.empty(),
                     List.of("alias/vms"),
@@ -293,7 +299,9 @@ final class TestMessages {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.of(acme))),
-            List.of(new ViewMessage.SharedText(List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
+            List.of(
+                new ViewMessage.ImageWithReaders(
+                    List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
         new ViewMessage.RollCall(NOON),
         new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(

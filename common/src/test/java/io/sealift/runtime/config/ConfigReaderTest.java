@@ -27,8 +27,8 @@ class ConfigReaderTest {
   private static final ConfigKey<RegionId> REGION =
       ConfigKey.required(
           "agent.region", ConfigType.REGION, "The region whose tasks this agent works on.");
-  private static final OpenKeys KAFKA =
-      new OpenKeys(
+  private static final PassThroughKeys KAFKA =
+      new PassThroughKeys(
           "kafka.client.",
           (key, value) -> key.equals("acks") ? Optional.of("may not be set") : Optional.empty());
   private static final ConfigKey<Integer> SLOTS =
@@ -225,7 +225,7 @@ class ConfigReaderTest {
             Optional.of(file),
             Map.of("SEALIFT_KAFKA_CLIENT_REQUEST_TIMEOUT_MS", "5000"));
 
-    assertThat(values.open())
+    assertThat(values.passThrough())
         .containsOnly(
             Map.entry("security.protocol", "SSL"),
             Map.entry("ssl.key.password", "top secret"),

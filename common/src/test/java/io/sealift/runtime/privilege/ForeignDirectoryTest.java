@@ -60,11 +60,11 @@ class ForeignDirectoryTest {
 
   @Test
   void rootReadsOnlyWhatIsReallyThere() throws IOException {
-    try (OpenedFile opened = OpenedFile.of(foreign.resolve("real/file"))) {
+    try (SymlinkSafeFile opened = SymlinkSafeFile.of(foreign.resolve("real/file"))) {
       swap();
       assertThat(opened.path()).hasContent("harmless");
     }
-    assertThatThrownBy(() -> OpenedFile.readAllBytes(foreign.resolve("real/file")))
+    assertThatThrownBy(() -> SymlinkSafeFile.readAllBytes(foreign.resolve("real/file")))
         .hasMessageContaining("it passes a link");
   }
 
@@ -88,7 +88,7 @@ class ForeignDirectoryTest {
   void aHardLinkIsNotGivenAway() throws IOException {
     Files.createLink(foreign.resolve("hard"), secret);
 
-    new ServiceUser(OTHER).giveAll(foreign);
+    new ServiceUser(OTHER).chownAll(foreign);
 
     assertThat(ownerOf(secret)).isEqualTo(0);
     assertThat(ownerOf(foreign.resolve("real/file"))).isEqualTo(OTHER.uid());
@@ -106,7 +106,7 @@ class ForeignDirectoryTest {
             });
     new Thread(swaps).start();
     while (!swaps.isDone()) {
-      new ServiceUser(OTHER).giveAll(foreign);
+      new ServiceUser(OTHER).chownAll(foreign);
     }
 
     assertThat(swaps.get()).isTrue();
@@ -117,7 +117,9 @@ class ForeignDirectoryTest {
   @Test
   void aMissingNameHidesNoForeignDirectory() {
     assertThatThrownBy(
-            () -> RootPaths.requireSafeLocation(foreign.resolveSibling("missing/../foreign/link")))
+            () ->
+                RootPathChecks.requireSafeLocation(
+                    foreign.resolveSibling("missing/../foreign/link")))
         .isInstanceOf(UntrustedPathException.class);
   }
 

@@ -23,8 +23,8 @@ class BackoffTest {
 
   @Test
   void aLoopIsOverIfItsNextPauseWouldPassTheDeadline() {
-    assertThat(new Retries(Backoff.REPAIR, Duration.ofSeconds(59)).isOver()).isTrue();
-    assertThat(new Retries(Backoff.REPAIR, Duration.ofHours(1)).isOver()).isFalse();
-    assertThat(new Retries(Backoff.REPAIR).isOver()).isFalse();
+    assertThat(new RetryLoop(Backoff.REPAIR, Duration.ofSeconds(59)).isOver()).isTrue();
+    assertThat(new RetryLoop(Backoff.REPAIR, Duration.ofHours(1)).isOver()).isFalse();
+    assertThat(new RetryLoop(Backoff.REPAIR).isOver()).isFalse();
   }
 }

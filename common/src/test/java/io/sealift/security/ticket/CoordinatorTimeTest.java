@@ -15,7 +15,7 @@ class CoordinatorTimeTest {
   @Test
   void untilACoordinatorIsHeardNoTimeIsCertain() {
     assertThat(time.now()).isEqualTo(NOW.plus(error));
-    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+    assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 
   @Test
@@ -28,12 +28,12 @@ class CoordinatorTimeTest {
     assertThat(time.estimate())
         .isEqualTo(new CoordinatorTime.Estimate(saved.minusSeconds(60), saved.plusSeconds(5)));
     assertThat(time.silence()).isEmpty();
-    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+    assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 
   @Test
   void anAnnouncementOverridesASavedTime() {
-    time.heard(NOW, NOW);
+    time.recordAnnouncement(NOW, NOW);
     time.resume(new CoordinatorTime.Estimate(Instant.MAX, Instant.MAX));
     now = NOW.plusSeconds(5);
 
@@ -43,35 +43,35 @@ class CoordinatorTimeTest {
 
   @Test
   void aClockThatIsAheadIsPutRight() {
-    time.heard(NOW, NOW);
+    time.recordAnnouncement(NOW, NOW);
     now = NOW.plusSeconds(60);
 
     assertThat(time.now()).isEqualTo(now);
-    assertThat(time.certain()).isEqualTo(now);
+    assertThat(time.lowerBound()).isEqualTo(now);
   }
 
   @Test
   void ofTwoClocksTheEarlierIsCertain() {
     error = Duration.ofDays(-400);
-    time.heard(NOW, NOW);
+    time.recordAnnouncement(NOW, NOW);
 
     assertThat(time.now()).isEqualTo(NOW);
-    assertThat(time.certain()).isEqualTo(NOW.plus(error));
+    assertThat(time.lowerBound()).isEqualTo(NOW.plus(error));
   }
 
   @Test
   void aJumpOfBothClocksIsNotCertainUntilItIsConfirmed() {
-    time.heard(NOW.plus(error), NOW);
+    time.recordAnnouncement(NOW.plus(error), NOW);
 
     assertThat(time.now()).isEqualTo(NOW.plus(error));
-    assertThat(time.certain()).isEqualTo(NOW);
+    assertThat(time.lowerBound()).isEqualTo(NOW);
   }
 
   @Test
   void noWaitingPeriodStartsByAClockThatHasJumpedBack() {
-    time.heard(Instant.EPOCH, NOW);
+    time.recordAnnouncement(Instant.EPOCH, NOW);
 
     assertThat(time.latest()).isEqualTo(NOW);
-    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+    assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 }

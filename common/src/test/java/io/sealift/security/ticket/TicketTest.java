@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -21,7 +21,7 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
@@ -54,12 +54,13 @@ class TicketTest {
           0,
           4,
           Optional.of(
-              new TransferTicket.Older(
+              new TransferTicket.PatchBase(
                   new SnapshotId("s-old"), Optional.of(new SnapshotId("s-own")))),
           EXPIRES);
 
-  private static final Right ACCESS_KEY = Right.accessKey("ak-1");
-  private static final Set<Right> RIGHTS = Set.of(ACCESS_KEY, Right.image(new ImageId("m-1")));
+  private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
+  private static final Set<AccessRight> RIGHTS =
+      Set.of(ACCESS_KEY, AccessRight.image(new ImageId("m-1")));
 
   private Instant now = NOW;
   private Duration error = Duration.ZERO;
@@ -80,7 +81,7 @@ class TicketTest {
         new TransferTicket.Grant(JOB, NORTH, SOUTH, SNAPSHOT, EXPIRES),
         new TransferTicket.Upload(
             ACCOUNT,
-            new TaskHead(new TaskId("t-1"), 1, JOB, NORTH),
+            new TaskHeader(new TaskId("t-1"), 1, JOB, NORTH),
             SnapshotGeometry.ofSize(1 << 20),
             true,
             new PreparedSnapshot(
@@ -180,7 +181,7 @@ class TicketTest {
         new TransferTicket.Download(
             ACCOUNT, NORTH, SNAPSHOT, DiskDigest.of(new byte[32]), RIGHTS, EXPIRES);
     String text = signer.sign(ticket);
-    verifier.withdraw(Right.accessKey("ak-2"));
+    verifier.withdraw(AccessRight.accessKey("ak-2"));
     verifier.requireNotWithdrawn(text, ticket);
 
     verifier.withdraw(ACCESS_KEY);

@@ -1,6 +1,6 @@
 package io.sealift.security.tls;
 
-import io.sealift.net.server.PreparedEngines;
+import io.sealift.net.server.SslEngineCustomizer;
 import io.sealift.security.authority.CertificateAuthority;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -19,13 +19,13 @@ import javax.net.ssl.SSLSocketFactory;
 
 /** A real port that chooses its certificate as the API does. */
 record TlsPort(Vertx vertx, int port) implements AutoCloseable {
-  static TlsPort showing(ApiCertificates certificates) {
+  static TlsPort showing(ApiCertificateSelector certificates) {
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     HttpServerOptions options =
         new HttpServerOptions()
             .setSsl(true)
             .setUseAlpn(false)
-            .setSslEngineOptions(PreparedEngines.by(certificates::prepare))
+            .setSslEngineOptions(SslEngineCustomizer.by(certificates::prepare))
             .setKeyCertOptions(KeyCertOptions.wrap(certificates));
     return new TlsPort(
         vertx,

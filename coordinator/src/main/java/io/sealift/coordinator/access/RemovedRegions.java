@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The region removals that this coordinator has seen, as one empty file each. They outlast the journal, so
- * the restore of an older backup does not undo them. Coordinators may share the directory.
+ * The region removals that this coordinator has seen, as one empty file each. They outlast the
+ * journal, so the restore of an older backup does not undo them. Coordinators may share the
+ * directory.
  */
 public record RemovedRegions(Path directory) {
   private static final Pattern NAME = Pattern.compile("([a-z0-9-]+)\\.(\\d{1,10})");
@@ -35,7 +36,7 @@ public record RemovedRegions(Path directory) {
   }
 
   /** Returns the removed regions, and then the configured ones. */
-  public List<Region> before(Set<RegionId> configured) throws IOException {
+  public List<Region> withConfigured(Set<RegionId> configured) throws IOException {
     return Stream.concat(read().stream(), configured.stream().sorted().map(Region::configured))
         .toList();
   }

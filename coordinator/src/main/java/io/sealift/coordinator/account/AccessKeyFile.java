@@ -23,9 +23,11 @@ public final class AccessKeyFile {
 
   private AccessKeyFile() {}
 
-/** Reads the file's access key, or creates the file with a random key.
- * @throws IOException if the file is malformed, or open to other users
- */
+  /**
+   * Reads the file's access key, or creates the file with a random key.
+   *
+   * @throws IOException if the file is malformed, or open to other users
+   */
   public static AccessKey openOrCreate(Path file, IdSource ids) throws IOException {
     String text = CoordinatorFiles.readOrCreate(file, () -> lines(AccessKey.random(ids)));
     Map<String, String> values = new LinkedHashMap<>();

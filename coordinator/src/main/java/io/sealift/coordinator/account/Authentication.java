@@ -8,11 +8,12 @@ import java.util.Optional;
  *
  * @param signed empty for tokens and sessions, because both may be used any number of times
  */
-public record Authentication(Identity identity, Optional<Signed> signed) {
+public record Authentication(Identity identity, Optional<SignatureInfo> signed) {
   /** The access key, the nonce and the date of a signature. */
-  public record Signed(String accessKeyId, String nonce, Instant date) {}
+  public record SignatureInfo(String accessKeyId, String nonce, Instant date) {}
 
-  // The caller of a token or session counts as unsigned, so that it cannot create tokens that outlive its own.
+  // The caller of a token or session counts as unsigned, so that it cannot create tokens that
+  // outlive its own.
   static Authentication reusable(Identity owner) {
     return new Authentication(owner.unsigned(), Optional.empty());
   }

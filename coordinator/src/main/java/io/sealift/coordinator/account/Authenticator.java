@@ -1,12 +1,12 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.account.Authentication.Signed;
-import io.sealift.coordinator.account.Credentials.Credential;
-import io.sealift.coordinator.account.Credentials.Status;
+import io.sealift.coordinator.account.Authentication.SignatureInfo;
+import io.sealift.coordinator.account.CredentialLookup.Credential;
+import io.sealift.coordinator.account.CredentialLookup.Status;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.Hex;
 import io.sealift.model.ReadableTime;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.Acs3Signature.Authorization;
@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
  * {@code HMAC-SHA1} signature of parameters is supported too.
  *
  * <p>A nonce is accepted once. The cache refuses nonces that this coordinator has seen, and {@link
- * #admit} refuses those that other coordinators have accepted.
+ * #checkReplay} refuses those that other coordinators have accepted.
  */
 public final class Authenticator {
   /** The largest accepted difference between a request's date and this server's clock. */
@@ -48,16 +48,16 @@ public final class Authenticator {
   private static final int MAX_SIGNED_HEADERS = 32;
 
   private final ClusterView view;
-  private final Credentials credentials;
+  private final CredentialLookup credentials;
   private final TokenAuthenticator tokens;
   private final SessionAuthenticator sessions;
   private final NonceCache nonces;
   private final NonceLog log;
-  private final RefusalLimit refusals;
-  private final LastUses lastUses;
+  private final AuthFailureLimiter refusals;
+  private final AccessKeyUseTracker lastUses;
 
   /** Whether repeating the request would change something. */
-  public enum Effect {
+  public enum ReplayEffect {
     NONE,
     SOME
   }
@@ -67,12 +67,12 @@ public final class Authenticator {
       SecretSealer sealer,
       NonceCache nonces,
       NonceLog log,
-      RefusalLimit refusals,
-      LastUses lastUses) {
+      AuthFailureLimiter refusals,
+      AccessKeyUseTracker lastUses) {
     this.lastUses = lastUses;
     this.refusals = refusals;
     this.view = view;
-    this.credentials = new Credentials(sealer);
+    this.credentials = new CredentialLookup(sealer);
     this.tokens = new TokenAuthenticator(view, credentials);
     this.sessions = new SessionAuthenticator(view, credentials, nonces, log);
     this.nonces = nonces;
@@ -83,7 +83,10 @@ public final class Authenticator {
    * Checks a request's head. The caller must leave out headers that were sent more than once.
    *
    * @param alsoSigned the headers that must be signed in addition to the usual ones
- * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY}, {@code SUSPENDED_ACCESS_KEY}, {@code OUT_OF_TIME}, {@code NONCE_USED} for a replay, or {@code TOO_MANY_REQUESTS} if the nonce cache is full
+   * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code
+   *     WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY}, {@code SUSPENDED_ACCESS_KEY}, {@code
+   *     OUT_OF_TIME}, {@code NONCE_USED} for a replay, or {@code TOO_MANY_REQUESTS} if the nonce
+   *     cache is full
    */
   public Authentication authenticate(SignedRequest head, Set<String> alsoSigned, Instant now) {
     Authorization authorization;
@@ -102,8 +105,8 @@ public final class Authenticator {
     String canonical = Acs3Signature.canonicalRequest(head, authorization.signedHeaders());
     boolean matches =
         Acs3Signature.matches(credential.secret(), canonical, authorization.signature());
-    Signed signed =
-        new Signed(
+    SignatureInfo signed =
+        new SignatureInfo(
             authorization.accessKeyId(), header(head, NONCE_HEADER), dateOf(head).orElseThrow());
     return judge(credential, matches, signed, now);
   }
@@ -112,10 +115,10 @@ public final class Authenticator {
    * Checks a signature that was sent as a request parameter.
    *
    * @param stringsToSign the texts that may have been signed; one match is enough
- * @throws RefusedException with the reasons of {@link #authenticate(SignedRequest, Set, Instant)}
+   * @throws RefusedException with the reasons of {@link #authenticate(SignedRequest, Set, Instant)}
    */
   public Authentication authenticate(
-      Signed signed, Set<String> stringsToSign, String signature, Instant now) {
+      SignatureInfo signed, Set<String> stringsToSign, String signature, Instant now) {
     if (!NONCE.matcher(signed.nonce()).matches()) {
       throw malformed("SignatureNonce", "must be 1 to 128 visible ASCII characters");
     }
@@ -124,9 +127,11 @@ public final class Authenticator {
     return judge(credential, matches, signed, now);
   }
 
-  /** Refuses all requests while the view may contain deleted access keys and images. 
- * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
- */
+  /**
+   * Refuses all requests while the view may contain deleted access keys and images.
+   *
+   * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
+   */
   public void requireCurrent() {
     Optional<String> problem = view.outdated();
     if (problem.isPresent()) {
@@ -134,7 +139,8 @@ public final class Authenticator {
     }
   }
 
-  private Authentication judge(Credential credential, boolean matches, Signed signed, Instant now) {
+  private Authentication judge(
+      Credential credential, boolean matches, SignatureInfo signed, Instant now) {
     Identity identity = credential.require(matches, AUTHORIZATION);
     if (Duration.between(signed.date(), now).abs().compareTo(WINDOW) > 0) {
       throw outOfTime(now);
@@ -142,34 +148,38 @@ public final class Authenticator {
     Instant expires = signed.date().plus(WINDOW);
     return switch (nonces.use(signed.accessKeyId(), signed.nonce(), expires, now)) {
       case FRESH -> new Authentication(identity, Optional.of(signed));
-      case USED -> throw new RefusedException(Reason.NONCE_USED, NONCE_HEADER);
+      case USED -> throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
       case FORGOTTEN -> throw outOfTime(now);
       case FULL ->
           throw new RefusedException(
-              Reason.TOO_MANY_REQUESTS, NONCE_HEADER, "too many requests of this access key");
+              RefusalReason.TOO_MANY_REQUESTS,
+              NONCE_HEADER,
+              "too many requests of this access key");
     };
   }
 
   /**
-   * Checks for a replay across the cluster: fails with {@code NONCE_USED} if another coordinator has accepted the request. A request with an effect waits for the
-   * log, where the first claim wins. A request without effect does not wait: the log only announces
-   * its nonce to the other coordinators.
+   * Checks for a replay across the cluster: fails with {@code NONCE_USED} if another coordinator
+   * has accepted the request. A request with an effect waits for the log, where the first claim
+   * wins. A request without effect does not wait: the log only announces its nonce to the other
+   * coordinators.
    */
-  public CompletionStage<Authentication> admit(Authentication authentication, Effect effect) {
+  public CompletionStage<Authentication> checkReplay(
+      Authentication authentication, ReplayEffect effect) {
     if (authentication.signed().isEmpty()) {
       return CompletableFuture.completedFuture(authentication);
     }
-    Signed signed = authentication.signed().get();
+    SignatureInfo signed = authentication.signed().get();
     Instant expires = signed.date().plus(WINDOW);
-    if (effect == Effect.NONE) {
-      log.tell(signed.accessKeyId(), signed.nonce(), expires);
+    if (effect == ReplayEffect.NONE) {
+      log.announce(signed.accessKeyId(), signed.nonce(), expires);
       return CompletableFuture.completedFuture(authentication);
     }
     return log.claim(signed.accessKeyId(), signed.nonce(), expires)
         .thenApply(
             isFirst -> {
               if (!isFirst) {
-                throw new RefusedException(Reason.NONCE_USED, NONCE_HEADER);
+                throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
               }
               return authentication;
             });
@@ -187,22 +197,28 @@ public final class Authenticator {
     }
   }
 
-  /** Checks that an authenticated caller may perform the action, and records the key's use.
- * @throws RefusedException with {@code EXPIRED_ACCESS_KEY} or {@code OUT_OF_SCOPE} */
+  /**
+   * Checks that an authenticated caller may perform the action, and records the key's use.
+   *
+   * @throws RefusedException with {@code EXPIRED_ACCESS_KEY} or {@code OUT_OF_SCOPE}
+   */
   public void authorize(Identity caller, String action, Instant now) {
     lastUses.used(caller, now);
     Permissions.requireAction(caller, action, now);
   }
 
-  /** Checks that the caller's scope covers the objects that these path parameters name.
- * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope */
+  /**
+   * Checks that the caller's scope covers the objects that these path parameters name.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} for an object outside the scope
+   */
   public void authorize(Identity caller, Map<String, String> path) {
     if (caller.scope().isPresent()) {
       view.visit(state -> Permissions.requireObjects(state, caller, path));
     }
   }
 
-  public LastUses lastUses() {
+  public AccessKeyUseTracker lastUses() {
     return lastUses;
   }
 
@@ -210,7 +226,7 @@ public final class Authenticator {
     return view.read(state -> credentials.find(state, accessKeyId)).status() == Status.ENABLED;
   }
 
-  public RefusalLimit refusals() {
+  public AuthFailureLimiter refusals() {
     return refusals;
   }
 
@@ -252,11 +268,11 @@ public final class Authenticator {
   }
 
   private static RefusedException outOfTime(Instant now) {
-    return new RefusedException(Reason.OUT_OF_TIME, "x-acs-date", ReadableTime.utc(now));
+    return new RefusedException(RefusalReason.OUT_OF_TIME, "x-acs-date", ReadableTime.utc(now));
   }
 
   private static RefusedException malformed(String field, String text) {
-    return new RefusedException(Reason.MALFORMED_SIGNATURE, field, text);
+    return new RefusedException(RefusalReason.MALFORMED_SIGNATURE, field, text);
   }
 
   private static Optional<Instant> dateOf(SignedRequest head) {

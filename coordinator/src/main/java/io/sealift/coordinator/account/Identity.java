@@ -3,7 +3,7 @@ package io.sealift.coordinator.account;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
@@ -15,7 +15,8 @@ import java.util.Optional;
 /**
  * The authenticated caller.
  *
- * @param role the account's role. A scope lowers it to viewer for pull, and otherwise to at most operator
+ * @param role the account's role. A scope lowers it to viewer for pull, and otherwise to at most
+ *     operator
  * @param accessKeyId the key that signed the request, or that its token or session belongs to
  * @param hasSigned false for a token or a session
  */
@@ -77,7 +78,7 @@ public record Identity(
     return scope.isEmpty() || scope.get().covers(account, image);
   }
 
-  public boolean covers(NameId nameId) {
+  public boolean covers(ImageNameId nameId) {
     return scope.isEmpty() || scope.get().covers(account, nameId);
   }
 

@@ -2,7 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.AccountId;
-import io.sealift.net.server.FairPlaces;
+import io.sealift.net.server.FairShareLimiter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class NonceCache {
   private static final long MAX_FORGOTTEN_MINUTES = Duration.ofDays(7).toMinutes();
   private static final String NO_CLAIM_YET = "";
 
-  enum Answer {
+  enum UseResult {
     FRESH,
     USED,
     /** The nonce may have been used and forgotten. */
@@ -39,7 +39,7 @@ public final class NonceCache {
 
   private record Nonce(String accessKeyId, String text) {}
 
-  private final FairPlaces<String> places;
+  private final FairShareLimiter<String> places;
   private final TreeMap<Long, Map<Nonce, String>> claims = new TreeMap<>();
   private final UnaryOperator<String> accountOfKey;
 
@@ -60,30 +60,30 @@ public final class NonceCache {
 
   NonceCache(int most, UnaryOperator<String> accountOfKey) {
     this.accountOfKey = accountOfKey;
-    this.places = new FairPlaces<>(most);
+    this.places = new FairShareLimiter<>(most);
   }
 
   /** Records a nonce that must not be used again before {@code expires}. */
-  Answer use(String accessKeyId, String text, Instant expires, Instant now) {
+  UseResult use(String accessKeyId, String text, Instant expires, Instant now) {
     // Look up the account before taking this cache's lock, because the view has another lock.
     return use(accountOfKey.apply(accessKeyId), accessKeyId, text, expires, now);
   }
 
-  private synchronized Answer use(
+  private synchronized UseResult use(
       String account, String accessKeyId, String text, Instant expires, Instant now) {
     forgetBefore(minuteOf(now));
     Nonce nonce = new Nonce(accessKeyId, text);
     if (holderOf(nonce) != null) {
-      return Answer.USED;
+      return UseResult.USED;
     }
     if (forgottenMinutes.contains(minuteOf(expires))) {
-      return Answer.FORGOTTEN;
+      return UseResult.FORGOTTEN;
     }
-    if (!hasRoom(account) || !places.take(accessKeyId)) {
-      return Answer.FULL;
+    if (!hasRoom(account) || !places.tryAcquire(accessKeyId)) {
+      return UseResult.FULL;
     }
     add(account, nonce, expires, NO_CLAIM_YET);
-    return Answer.FRESH;
+    return UseResult.FRESH;
   }
 
   /** Returns whether any coordinator has used the nonce, as far as this cache remembers. */
@@ -96,11 +96,11 @@ public final class NonceCache {
    *
    * @return whether it is the first claim for its nonce
    */
-  public boolean heard(NonceClaim claim, Instant now) {
-    return heard(accountOfKey.apply(claim.accessKeyId()), claim, now);
+  public boolean applyClaim(NonceClaim claim, Instant now) {
+    return applyClaim(accountOfKey.apply(claim.accessKeyId()), claim, now);
   }
 
-  private synchronized boolean heard(String account, NonceClaim claim, Instant now) {
+  private synchronized boolean applyClaim(String account, NonceClaim claim, Instant now) {
     long minute = minuteOf(now);
     forgetBefore(minute);
     Nonce nonce = new Nonce(claim.accessKeyId(), claim.nonce());
@@ -158,7 +158,7 @@ public final class NonceCache {
       forgotten(claims.firstKey());
       counts.remove(claims.firstKey());
       Set<Nonce> old = claims.pollFirstEntry().getValue().keySet();
-      old.forEach(nonce -> places.free(nonce.accessKeyId()));
+      old.forEach(nonce -> places.release(nonce.accessKeyId()));
     }
   }
 

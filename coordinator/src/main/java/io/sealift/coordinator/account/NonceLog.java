@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 /** Tells all coordinators which nonces were accepted. Safe for use by many threads. */
 public interface NonceLog {
   /** Announces a nonce to the other coordinators without waiting. */
-  void tell(String accessKeyId, String nonce, Instant expires);
+  void announce(String accessKeyId, String nonce, Instant expires);
 
   /**
    * Returns whether this is the cluster's first claim for the nonce. Fails with an {@link

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.SeedKey;
+import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
@@ -20,7 +20,7 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.KeyApi;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.Remedy;
@@ -134,7 +134,7 @@ public final class Permissions {
   private Permissions() {}
 
   /** Whether an administrator may request this action for another account. */
-  public static boolean isForOwner(String action) {
+  public static boolean allowsImpersonation(String action) {
     return FOR_OWNER.contains(action) || PATHS_FOR_OWNER.matcher(action).matches();
   }
 
@@ -163,7 +163,9 @@ public final class Permissions {
   static void requireAction(Identity caller, String action, Instant now) {
     if (caller.hasExpired(now)) {
       throw new RefusedException(
-          Reason.EXPIRED_ACCESS_KEY, FIELD, ReadableTime.utc(caller.expiresAt().orElseThrow()));
+          RefusalReason.EXPIRED_ACCESS_KEY,
+          FIELD,
+          ReadableTime.utc(caller.expiresAt().orElseThrow()));
     }
     require(
         caller,
@@ -177,7 +179,8 @@ public final class Permissions {
 
   /** Refuses an object outside the scope, with the same answer as for one that does not exist. */
   static void requireObjects(ClusterState state, Identity caller, Map<String, String> path) {
-    Optional<SeedKey> seedKey = SeedKey.of(state, caller.account(), caller.scope());
+    Optional<SeedKeyPermissions> seedKey =
+        SeedKeyPermissions.of(state, caller.account(), caller.scope());
     Predicate<Image> isOwnImage =
         image -> seedKey.map(key -> key.sees(image)).orElseGet(() -> caller.covers(image));
     Predicate<CopyJob> isOwnJob =
@@ -247,12 +250,12 @@ public final class Permissions {
     }
     FieldRules.name("name", request.name());
     requireRegion(caller, request.region());
-    if (!caller.covers(new NameId(caller.account(), request.name()))) {
+    if (!caller.covers(new ImageNameId(caller.account(), request.name()))) {
       throw new RefusedException(
-          Reason.OUT_OF_SCOPE,
+          RefusalReason.OUT_OF_SCOPE,
           FIELD,
           "%s, but the image's name is \"%s\""
-              .formatted(caller.scope().get().words(), request.name()));
+              .formatted(caller.scope().get().describe(), request.name()));
     }
     require(
         caller, scope -> request.baseId().flatMap(state::image).map(caller::covers).orElse(true));
@@ -264,7 +267,7 @@ public final class Permissions {
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the new key would expire later
    */
-  public static void requireNoLater(Identity caller, Optional<Instant> expiresAt) {
+  public static void requireNoLaterExpiry(Identity caller, Optional<Instant> expiresAt) {
     if (expiresAt.orElse(Instant.MAX).isAfter(caller.expiresAt().orElse(Instant.MAX))) {
       throw RefusedException.notPermitted(
           FIELD,
@@ -275,7 +278,8 @@ public final class Permissions {
 
   private static void require(Identity caller, Predicate<AccessScope> allows) {
     if (caller.scope().filter(allows.negate()).isPresent()) {
-      throw new RefusedException(Reason.OUT_OF_SCOPE, FIELD, caller.scope().get().words());
+      throw new RefusedException(
+          RefusalReason.OUT_OF_SCOPE, FIELD, caller.scope().get().describe());
     }
   }
 }

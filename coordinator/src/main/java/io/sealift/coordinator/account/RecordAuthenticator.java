@@ -1,6 +1,6 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.account.Credentials.Credential;
+import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.engine.RequestAuthenticator;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -27,13 +27,13 @@ public final class RecordAuthenticator implements RequestAuthenticator {
 
   private static final Duration MAX_AHEAD = Duration.ofMinutes(15);
 
-  private final Credentials credentials;
+  private final CredentialLookup credentials;
   private final String topic;
-  private final LastUses lastUses;
+  private final AccessKeyUseTracker lastUses;
 
-  public RecordAuthenticator(SecretSealer sealer, String topic, LastUses lastUses) {
+  public RecordAuthenticator(SecretSealer sealer, String topic, AccessKeyUseTracker lastUses) {
     this.lastUses = lastUses;
-    this.credentials = new Credentials(sealer);
+    this.credentials = new CredentialLookup(sealer);
     this.topic = topic;
   }
 

@@ -40,9 +40,10 @@ public final class SecretSealer {
 
   /**
    * Reads the key file, which has mode 0600 and one 32-byte key in base64 per line. The first key
-   * seals; all keys unseal. Creates the file with a new key if it does not exist. 
- * @throws IOException if the file is open to other users, or a line is not such a key
- */
+   * seals; all keys unseal. Creates the file with a new key if it does not exist.
+   *
+   * @throws IOException if the file is open to other users, or a line is not such a key
+   */
   public static SecretSealer open(Path keyFile) throws IOException {
     return of(
         keyFile,
@@ -50,8 +51,10 @@ public final class SecretSealer {
             CoordinatorFiles.readOrCreate(keyFile, SecretSealer::newKey).strip().split("\\R", -1)));
   }
 
-  /** Parses the lines of a key file. Without lines, the result can neither seal nor unseal.
- * @throws IOException if a line is not 32 bytes in base64
+  /**
+   * Parses the lines of a key file. Without lines, the result can neither seal nor unseal.
+   *
+   * @throws IOException if a line is not 32 bytes in base64
    */
   public static SecretSealer of(Path keyFile, List<String> lines) throws IOException {
     List<SecretKey> keys = new ArrayList<>();

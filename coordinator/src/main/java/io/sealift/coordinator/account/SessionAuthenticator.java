@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.account.Credentials.Credential;
+import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.SessionToken;
@@ -34,11 +34,12 @@ public final class SessionAuthenticator {
   private static final String LINK = "link ";
 
   private final ClusterView view;
-  private final Credentials credentials;
+  private final CredentialLookup credentials;
   private final NonceCache nonces;
   private final NonceLog log;
 
-  SessionAuthenticator(ClusterView view, Credentials credentials, NonceCache nonces, NonceLog log) {
+  SessionAuthenticator(
+      ClusterView view, CredentialLookup credentials, NonceCache nonces, NonceLog log) {
     this.view = view;
     this.credentials = credentials;
     this.nonces = nonces;
@@ -55,17 +56,22 @@ public final class SessionAuthenticator {
 
   /**
    * Checks the access key of a new session by the signature of its token. The check takes equally
-   * long for an unknown key and for a wrong secret. 
- * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
- */
+   * long for an unknown key and for a wrong secret.
+   *
+   * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code WRONG_SIGNATURE}, {@code
+   *     DISABLED_ACCESS_KEY} or {@code SUSPENDED_ACCESS_KEY}
+   */
   public Authentication signIn(SessionToken claimed) {
     Credential credential = credentials.read(view, claimed.accessKeyId());
     boolean matches = claimed.isSignedWith(credential.secret());
     return Authentication.reusable(credential.require(matches, "accessKeyId"));
   }
 
-  /** Creates a one-time sign-in link for the caller's access key.
- * @throws RefusedException with {@code NOT_PERMITTED} for a token or session, which could otherwise prolong itself
+  /**
+   * Creates a one-time sign-in link for the caller's access key.
+   *
+   * @throws RefusedException with {@code NOT_PERMITTED} for a token or session, which could
+   *     otherwise prolong itself
    */
   public SignInLink link(Identity caller, String linkId, Instant now) {
     Credential credential = credentials.read(view, caller.accessKeyId());
@@ -80,28 +86,30 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks a link, and uses it up at this coordinator. {@link Authenticator#admit} must then decide
-   * whether another coordinator was first. 
- * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
- */
+   * Checks a link, and uses it up at this coordinator. {@link Authenticator#checkReplay} must then
+   * decide whether another coordinator was first.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
+   */
   public Authentication redeem(String text, Instant now) {
     SignInLink link = SignInLink.parse(text).orElseThrow(SessionAuthenticator::badLink);
     Credential credential = credentials.read(view, link.accessKeyId());
-    Authentication.Signed use =
-        new Authentication.Signed(link.accessKeyId(), LINK + link.linkId(), link.expires());
+    Authentication.SignatureInfo use =
+        new Authentication.SignatureInfo(link.accessKeyId(), LINK + link.linkId(), link.expires());
     if (!link.isSignedWith(credential.secret())
         || credential.identity().isEmpty()
         || !now.isBefore(link.expires())
         || link.expires().isAfter(now.plus(LINK_VALIDITY).plus(CLOCKS_DIFFER))
         || nonces.use(use.accessKeyId(), use.nonce(), use.date().plus(Authenticator.WINDOW), now)
-            != NonceCache.Answer.FRESH) {
+            != NonceCache.UseResult.FRESH) {
       throw badLink();
     }
     return new Authentication(credential.identity().get().unsigned(), Optional.of(use));
   }
 
   private static RefusedException badLink() {
-    return new RefusedException(Reason.UNAUTHENTICATED, "linkToken", "is invalid, used or expired")
+    return new RefusedException(
+            RefusalReason.UNAUTHENTICATED, "linkToken", "is invalid, used or expired")
         .remedy("for a new link", "console");
   }
 
@@ -121,9 +129,11 @@ public final class SessionAuthenticator {
     return token.pageSecret(credentials.read(view, token.accessKeyId()).secret());
   }
 
-  /** Checks a request by the token in its cookie and by the secret that only the page knows. 
- * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
- */
+  /**
+   * Checks a request by the token in its cookie and by the secret that only the page knows.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
+   */
   public Authentication authenticate(SessionToken token, String pageSecret, Instant now) {
     Authentication authentication = authenticate(token, now);
     if (!token.hasPageSecret(credentials.read(view, token.accessKeyId()).secret(), pageSecret)) {
@@ -133,9 +143,10 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks only the token. The session must have been authenticated before with its page secret. 
- * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
- */
+   * Checks only the token. The session must have been authenticated before with its page secret.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
+   */
   public Authentication authenticate(SessionToken token, Instant now) {
     Credential credential = credentials.read(view, token.accessKeyId());
     boolean matches = token.isSignedWith(credential.secret());
@@ -151,7 +162,7 @@ public final class SessionAuthenticator {
 
   private static RefusedException ended() {
     return new RefusedException(
-        Reason.UNAUTHENTICATED, "cookie", "the session is invalid or has ended");
+        RefusalReason.UNAUTHENTICATED, "cookie", "the session is invalid or has ended");
   }
 
   /**

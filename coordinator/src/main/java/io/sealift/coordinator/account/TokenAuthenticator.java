@@ -1,8 +1,8 @@
 package io.sealift.coordinator.account;
 
-import io.sealift.coordinator.account.Credentials.Credential;
+import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.BearerToken;
@@ -21,9 +21,9 @@ public final class TokenAuthenticator {
   private static final String SCHEME = "Bearer ";
 
   private final ClusterView view;
-  private final Credentials credentials;
+  private final CredentialLookup credentials;
 
-  TokenAuthenticator(ClusterView view, Credentials credentials) {
+  TokenAuthenticator(ClusterView view, CredentialLookup credentials) {
     this.view = view;
     this.credentials = credentials;
   }
@@ -36,7 +36,7 @@ public final class TokenAuthenticator {
    * Creates a token for the access key that signed the request. Empty if the request itself used a
    * token or a session.
    */
-  public Optional<BearerToken> make(Identity identity, Instant expires) {
+  public Optional<BearerToken> create(Identity identity, Instant expires) {
     Credential credential = credentials.read(view, identity.accessKeyId());
     return credential.identity().equals(Optional.of(identity))
         ? Optional.of(
@@ -53,9 +53,12 @@ public final class TokenAuthenticator {
     return BearerToken.parse(authorization.substring(SCHEME.length()).strip());
   }
 
-/** Checks the bearer token in an {@code Authorization} header.
- * @throws RefusedException with {@code UNAUTHENTICATED} if the token is invalid, expired, or valid for too long
- */
+  /**
+   * Checks the bearer token in an {@code Authorization} header.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} if the token is invalid, expired, or
+   *     valid for too long
+   */
   public Authentication authenticate(String authorization, Instant now) {
     BearerToken token = token(authorization).orElseThrow(() -> refused("the token is invalid"));
     Credential credential = credentials.read(view, token.accessKeyId());
@@ -70,6 +73,6 @@ public final class TokenAuthenticator {
   }
 
   private static RefusedException refused(String text) {
-    return new RefusedException(Reason.UNAUTHENTICATED, "authorization", text);
+    return new RefusedException(RefusalReason.UNAUTHENTICATED, "authorization", text);
   }
 }

@@ -2,22 +2,22 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcAuthenticator;
 import io.sealift.coordinator.alibaba.rpc.RpcServer;
-import io.sealift.coordinator.api.agent.AgentCalls;
+import io.sealift.coordinator.api.agent.KeyCheckClient;
 import io.sealift.coordinator.api.console.ConsoleServer;
 import io.sealift.coordinator.api.framing.StrictRequestDecoder;
 import io.sealift.coordinator.api.rest.AccountsResource;
 import io.sealift.coordinator.api.rest.AuditResource;
 import io.sealift.coordinator.api.rest.BackupsResource;
 import io.sealift.coordinator.api.rest.DownloadsResource;
+import io.sealift.coordinator.api.rest.DryRunKeyChecks;
 import io.sealift.coordinator.api.rest.HoldsResource;
 import io.sealift.coordinator.api.rest.ImagesResource;
 import io.sealift.coordinator.api.rest.ImportsResource;
 import io.sealift.coordinator.api.rest.JobsResource;
 import io.sealift.coordinator.api.rest.JoinResource;
-import io.sealift.coordinator.api.rest.KeyTrials;
 import io.sealift.coordinator.api.rest.KeysResource;
 import io.sealift.coordinator.api.rest.MetaResource;
 import io.sealift.coordinator.api.rest.NamesResource;
@@ -31,14 +31,14 @@ import io.sealift.coordinator.api.rest.ResourceGroupsResource;
 import io.sealift.coordinator.api.rest.SessionsResource;
 import io.sealift.coordinator.api.rest.SharesResource;
 import io.sealift.coordinator.api.rest.SnapshotsResource;
-import io.sealift.coordinator.api.rest.TransferOffers;
+import io.sealift.coordinator.api.rest.TransferTicketIssuer;
 import io.sealift.coordinator.api.rest.WebhooksResource;
-import io.sealift.coordinator.http.Commands;
+import io.sealift.coordinator.http.CommandGateway;
 import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.http.SessionCookie;
-import io.sealift.coordinator.problem.Notifier;
-import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.problem.ProblemMonitor;
+import io.sealift.coordinator.problem.WebhookNotifier;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobReader;
@@ -46,9 +46,9 @@ import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.net.server.OwnSockets;
-import io.sealift.net.server.PathAnswer;
-import io.sealift.net.server.WatchedTransport;
+import io.sealift.net.server.GuardedTransport;
+import io.sealift.net.server.PathProbeHandler;
+import io.sealift.net.server.TcpSocketTuning;
 import io.sealift.runtime.config.Loopback;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -93,7 +93,7 @@ public final class ApiServer implements AutoCloseable {
   private final ThreadPoolExecutor workers;
   private final HttpServer server;
   private final HttpServer metrics;
-  private final ProblemList problems;
+  private final ProblemMonitor problems;
   private final Supplier<HttpServer> newPlainServer;
   private final HttpServer plainMetrics;
   private final List<HttpServer> started = new CopyOnWriteArrayList<>();
@@ -112,13 +112,14 @@ public final class ApiServer implements AutoCloseable {
             new RequestPipeline.Services(
                 workers,
                 services.view(),
-                new Commands(services.commands(), workers),
+                new CommandGateway(services.commands(), workers),
                 services.clock(),
                 services.audits(),
                 settings.maxEventStreams()));
     Function<SessionCookie, Routes> newRoutes =
         own -> new Routes(vertx, pipeline, services.authenticator(), own, services.ids());
-    AgentCalls calls = new AgentCalls(services.agents(), services.tickets(), services.clock());
+    KeyCheckClient calls =
+        new KeyCheckClient(services.agents(), services.tickets(), services.clock());
     this.problems = services.newProblemList();
     Function<SessionCookie, Routes> api =
         own -> addResources(newRoutes.apply(own), own, services, calls);
@@ -139,12 +140,12 @@ public final class ApiServer implements AutoCloseable {
     this.metrics = server(vertx, ListenerOptions.ofMetrics(settings)).requestHandler(page);
     this.plainMetrics = server(vertx, ListenerOptions.plain(settings)).requestHandler(page);
     problems.start(
-        new Notifier(services.webhooks(), services.commands()), services.coordinatorId());
+        new WebhookNotifier(services.webhooks(), services.commands()), services.coordinatorId());
   }
 
   public static Vertx newVertx(ApiSettings settings) {
     VertxOptions options = new VertxOptions().setEventLoopPoolSize(2).setWorkerPoolSize(4);
-    return WatchedTransport.vertx(options, settings.limits());
+    return GuardedTransport.vertx(options, settings.limits());
   }
 
   private static HttpServer server(Vertx vertx, HttpServerOptions options) {
@@ -166,14 +167,14 @@ public final class ApiServer implements AutoCloseable {
       if (ConsoleServer.serves(String.valueOf(request.path()))) {
         console.handle(request);
       } else {
-        (RPC_PATH.equals(request.path()) ? rpc : new PathAnswer(PortKind.API, others))
+        (RPC_PATH.equals(request.path()) ? rpc : new PathProbeHandler(PortKind.API, others))
             .handle(request);
       }
     };
   }
 
   private RpcServer rpc(RequestPipeline pipeline, ApiServices services) {
-    RpcActions actions =
+    RpcActionRegistry actions =
         ApiActions.of(
             new EcsServices(
                 services.view(),
@@ -187,16 +188,16 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private Routes addResources(
-      Routes routes, SessionCookie cookie, ApiServices services, AgentCalls calls) {
+      Routes routes, SessionCookie cookie, ApiServices services, KeyCheckClient calls) {
     CatalogReader catalog = new CatalogReader(services.progress(), services.agents());
     JobReader jobs = new JobReader(services.progress(), services.agents(), QUEUE_PICTURE_AGE);
 
-    Commands commands = new Commands(services.commands(), workers);
-    TransferOffers offers =
-        new TransferOffers(
+    CommandGateway commands = new CommandGateway(services.commands(), workers);
+    TransferTicketIssuer offers =
+        new TransferTicketIssuer(
             services.agents(), services.tickets(), services.ids(), services.catalogPolicy());
     JobLookup allJobs = new JobLookup(services.view(), services.archive(), jobs, services.clock());
-    KeyTrials keyTrials = new KeyTrials(calls::tryOut);
+    DryRunKeyChecks keyTrials = new DryRunKeyChecks(calls::checkKey);
     RegionReader regions = new RegionReader(services.agents(), services.progress());
     List<String> signingKeys = services.accessKeys().sealer().signer().verifier().encoded();
 
@@ -291,7 +292,7 @@ public final class ApiServer implements AutoCloseable {
       throws IOException, InterruptedException {
     started.add(listener);
     try {
-      return OwnSockets.limitPackets(
+      return TcpSocketTuning.clampSegmentSize(
           await(listener.listen(port, host), START_SECONDS).actualPort());
     } catch (ExecutionException | TimeoutException e) {
       throw new IOException("cannot listen on %s:%d: %s".formatted(host, port, reason(e)), e);

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.access.KafkaAccess;
-import io.sealift.coordinator.account.AccessKeyMint;
+import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.CoordinatorAudit;
@@ -9,13 +9,13 @@ import io.sealift.coordinator.backup.ClusterBackups;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.problem.CoordinatorHealth;
-import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.problem.ProblemMonitor;
 import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.IdSource;
@@ -38,12 +38,12 @@ public record ApiServices(
     LiveAgents agents,
     ProgressAggregator progress,
     Authenticator authenticator,
-    AccessKeyMint accessKeys,
+    AccessKeyFactory accessKeys,
     TicketSigner tickets,
     DryRun dryRun,
     CatalogPolicy catalogPolicy,
     int maxTargets,
-    OperationWatch operations,
+    CompletionWaiter operations,
     Telemetry telemetry,
     CoordinatorAudit audits,
     Optional<AuditReader> auditLog,
@@ -57,12 +57,12 @@ public record ApiServices(
     return new WebhookClient(accessKeys.sealer(), ids);
   }
 
-  ProblemList newProblemList() {
-    return new ProblemList(
+  ProblemMonitor newProblemList() {
+    return new ProblemMonitor(
         view,
         new RegionReader(agents, progress),
         catalogPolicy,
-        new ProblemList.OwnParts(certificates, backups, health),
+        new ProblemMonitor.LocalComponents(certificates, backups, health),
         clock);
   }
 }

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.model.RegionId;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.security.tls.ApiCertificates;
+import io.sealift.security.tls.ApiCertificateSelector;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,14 +24,20 @@ public record ApiSettings(
     int port,
     ConnectionGuard.Limits limits,
     int maxEventStreams,
-    OldSignature oldSignature,
+    LegacySignaturePolicy oldSignature,
     Optional<RegionId> kmsRegion,
-    Optional<ApiCertificates> certificate)
+    Optional<ApiCertificateSelector> certificate)
     implements ApiSettingsBuilder.With {
 
   public static ApiSettings listeningOn(String bindHost, int port) {
     var limits = new ConnectionGuard.Limits(1000, Duration.ofSeconds(20), Duration.ofSeconds(30));
     return new ApiSettings(
-        bindHost, port, limits, 200, OldSignature.ACCEPTED, Optional.empty(), Optional.empty());
+        bindHost,
+        port,
+        limits,
+        200,
+        LegacySignaturePolicy.ACCEPTED,
+        Optional.empty(),
+        Optional.empty());
   }
 }

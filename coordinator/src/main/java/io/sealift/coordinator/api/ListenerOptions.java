@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api;
 
-import io.sealift.net.server.PreparedEngines;
-import io.sealift.security.tls.ApiCertificates;
+import io.sealift.net.server.SslEngineCustomizer;
+import io.sealift.security.tls.ApiCertificateSelector;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.util.Set;
@@ -22,17 +22,23 @@ final class ListenerOptions {
     return settings.certificate().map(shown -> overTls(options, shown)).orElse(options);
   }
 
-  /** The metrics port always presents the cluster's own certificate, never a public one, because Prometheus trusts the cluster's authority. */
+  /**
+   * The metrics port always presents the cluster's own certificate, never a public one, because
+   * Prometheus trusts the cluster's authority.
+   */
   static HttpServerOptions ofMetrics(ApiSettings settings) {
-    return of(settings.withCertificate(settings.certificate().map(ApiCertificates::withoutPublic)));
+    return of(
+        settings.withCertificate(
+            settings.certificate().map(ApiCertificateSelector::withoutPublic)));
   }
 
-  private static HttpServerOptions overTls(HttpServerOptions options, ApiCertificates shown) {
+  private static HttpServerOptions overTls(
+      HttpServerOptions options, ApiCertificateSelector shown) {
     return options
         .setSsl(true)
         .setUseAlpn(false)
         .setEnabledSecureTransportProtocols(TLS_VERSIONS)
-        .setSslEngineOptions(PreparedEngines.by(shown::prepare))
+        .setSslEngineOptions(SslEngineCustomizer.by(shown::prepare))
         .setKeyCertOptions(KeyCertOptions.wrap(shown));
   }
 

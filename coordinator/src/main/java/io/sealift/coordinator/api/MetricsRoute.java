@@ -3,7 +3,7 @@ package io.sealift.coordinator.api;
 import io.sealift.coordinator.gauge.ClusterGauges;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.problem.ProblemMonitor;
 import io.sealift.protocol.api.ApiRoute;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ final class MetricsRoute {
 
   private MetricsRoute() {}
 
-  static Routes addTo(Routes routes, ApiServices services, ProblemList problems) {
+  static Routes addTo(Routes routes, ApiServices services, ProblemMonitor problems) {
 
     ClusterGauges gauges =
         new ClusterGauges(

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import io.sealift.operations.audit.AuditEntry;
+import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
-import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditTrail;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.StrictJson;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class RequestAudit {
   private final AuditTrail trail;
   private final String requestId;
   private final Optional<String> address;
-  private final NamedThings things;
+  private final ResourceIdCollector things;
   private final String action;
   private boolean changes;
   private boolean denied;
@@ -42,9 +42,9 @@ public final class RequestAudit {
       String action,
       String requestId,
       Optional<String> address,
-      NamedThings things) {
+      ResourceIdCollector things) {
     this.trail = trail;
-    this.action = NamedThings.shortened(action);
+    this.action = ResourceIdCollector.shortened(action);
     this.requestId = requestId;
     this.address = address;
     this.things = things;
@@ -55,7 +55,7 @@ public final class RequestAudit {
   }
 
   /** Marks the request as one that changes something or uses a key. */
-  public RequestAudit changes() {
+  public RequestAudit markAsChange() {
     changes = true;
     return this;
   }
@@ -63,41 +63,41 @@ public final class RequestAudit {
   /**
    * Marks an administrator's request about another account, or about all accounts if it is empty.
    */
-  public void oversees(Optional<AccountId> other) {
+  public void markCrossAccount(Optional<AccountId> other) {
     oversees = true;
-    names("accountId", other.map(AccountId::value).orElse("*"));
+    addIds("accountId", other.map(AccountId::value).orElse("*"));
   }
 
   /**
    * Adds a value that the request sets, as {@code quota:1024}. Never pass the name of an image:
    * user text must not reach the audit log.
    */
-  public void sets(String kind, Object value) {
+  public void addValue(String kind, Object value) {
     things.addFact(kind, value);
   }
 
-  public RequestAudit of(TraceParent its) {
+  public RequestAudit setTrace(TraceParent its) {
     trace = Optional.of(its);
     return this;
   }
 
   /** Sets the access key that the request claims to be signed with. */
-  public void claims(String claimedAccessKeyId) {
+  public void setClaimedKey(String claimedAccessKeyId) {
     if (!claimedAccessKeyId.isEmpty()) {
-      accessKeyId = Optional.of(NamedThings.shortened(claimedAccessKeyId));
+      accessKeyId = Optional.of(ResourceIdCollector.shortened(claimedAccessKeyId));
     }
   }
 
-  public void by(String provenAccount, String provenRole) {
+  public void setCaller(String provenAccount, String provenRole) {
     account = Optional.of(provenAccount);
     role = Optional.of(provenRole);
   }
 
-  public void names(String field, String value) {
+  public void addIds(String field, String value) {
     things.add(field, value);
   }
 
-  public void names(JsonNode object) {
+  public void addIds(JsonNode object) {
     things.add(object);
   }
 
@@ -105,16 +105,16 @@ public final class RequestAudit {
    * Sets the versions that the request is about, with the ids of their images. The record has them
    * in place of the response, which shows other versions too.
    */
-  public void concerns(Map<Integer, List<String>> imagesByVersion) {
+  public void setVersions(Map<Integer, List<String>> imagesByVersion) {
     versions = Optional.of(new TreeMap<>(imagesByVersion));
   }
 
   /**
    * Adds the fields of a response. Skips read requests, because their responses are never recorded.
    */
-  public void answers(Object body) {
+  public void addResponse(Object body) {
     if (changes && versions.isEmpty()) {
-      names(StrictJson.mapper().valueToTree(body));
+      addIds(StrictJson.mapper().valueToTree(body));
     }
   }
 
@@ -138,7 +138,7 @@ public final class RequestAudit {
   }
 
   /** Records a refusal, with the code that its interface has answered. */
-  public void refused(Reason reason, String code) {
+  public void refused(RefusalReason reason, String code) {
     denied |= reason.isDenial();
     if (denied || changes || oversees) {
       trail.record(entry(denied ? Outcome.DENIED : Outcome.FAILED, Optional.of(code)));
@@ -148,10 +148,10 @@ public final class RequestAudit {
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
     versions.ifPresent(all -> all.forEach(things::add));
     return new AuditEntry(
-        new Who(
+        new Actor(
             account,
             role,
-            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Who::claim),
+            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Actor::claim),
             address),
         new What(
             action,

@@ -2,9 +2,9 @@ package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.DigestMismatch;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Hold;
-import io.sealift.coordinator.state.Mismatch;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
  * one thread.
  */
 final class BackupCompaction {
-  private static final List<String> KINDS = List.of(Follower.KIND, Hold.KIND, Mismatch.KIND);
+  private static final List<String> KINDS =
+      List.of(FollowingHost.KIND, Hold.KIND, DigestMismatch.KIND);
 
-  private interface Pending {
+  private interface DeferredWrite {
     void write() throws IOException;
   }
 
   private final BackupWriter writer;
-  private final Map<String, Pending> pending = new LinkedHashMap<>();
+  private final Map<String, DeferredWrite> pending = new LinkedHashMap<>();
   private final Set<String> written = new HashSet<>();
   private byte[] generation = {};
 
@@ -38,7 +39,8 @@ final class BackupCompaction {
 
   /** Takes each record of the journal in order. A null value is a tombstone. */
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
-    // Flush at each change of generation. A record's validity depends on the generations before it, so no record may move past one of another generation.
+    // Flush at each change of generation. A record's validity depends on the generations before it,
+    // so no record may move past one of another generation.
     var header = headers.lastHeader(JournalCodec.GENERATION_HEADER);
     byte[] owner = header == null ? new byte[0] : header.value();
     if (!Arrays.equals(owner, generation)) {
@@ -58,7 +60,7 @@ final class BackupCompaction {
   }
 
   private void flush() throws IOException {
-    for (Pending record : pending.values()) {
+    for (DeferredWrite record : pending.values()) {
       record.write();
     }
     written.addAll(pending.keySet());

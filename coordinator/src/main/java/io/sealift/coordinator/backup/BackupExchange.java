@@ -4,9 +4,9 @@ import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.KeyRingId;
-import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Exchanges backups with one site: it asks for those of the key ring, and sends those of the head
- * office. Confined to the thread of the backups, except {@link #heard}.
+ * office. Confined to the thread of the backups, except {@link #onAgentMessage}.
  */
 final class BackupExchange {
   /** The chunk size for sending a backup: 4 s at 256 kbit/s, which bounds the delay of a view. */
@@ -44,9 +44,9 @@ final class BackupExchange {
   private final StateFile<SavedReport> reportFile;
   private final BackupDirectory directory;
 
-  private final SiteBudget budget = SiteBudget.ofBackups();
-  private final Repetition requests = new Repetition();
-  private final Repetition pieces = new Repetition();
+  private final SiteTokenBucket budget = SiteTokenBucket.ofBackups();
+  private final RetryTimer requests = new RetryTimer();
+  private final RetryTimer pieces = new RetryTimer();
   private final AtomicReference<Optional<KeyRingSaved>> arrived =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<BackupsChecked> report;
@@ -73,7 +73,7 @@ final class BackupExchange {
   }
 
   /** Keeps only the last message of each kind, so a flood needs no memory. */
-  void heard(AgentMessage message) {
+  void onAgentMessage(AgentMessage message) {
     if (message instanceof BackupsChecked checked) {
       report = Optional.of(checked);
     } else if (message instanceof KeyRingSaved saved) {
@@ -87,13 +87,13 @@ final class BackupExchange {
       BackupSigners signers,
       Set<String> ownBoots,
       boolean isOnline,
-      BackupTime time) {
+      BackupClockReadings time) {
     Optional<KeyRingSaved> saved = arrived.getAndSet(Optional.empty());
     Optional<BackupsChecked> last = report;
-    List<Stored> stored = List.of();
+    List<StoredBackup> stored = List.of();
     try {
       // Prune daily, so that destroyed keys also expire from the backups of a silent site.
-      if (prunedAt.plus(BackupTime.DAILY).isBefore(time.steady())) {
+      if (prunedAt.plus(BackupClockReadings.DAILY).isBefore(time.steady())) {
         prunedAt = time.steady();
         directory.prune(time.certain());
       }
@@ -113,7 +113,7 @@ final class BackupExchange {
         region.region(), ringId, directory, stored, last, isLocal, isOnline, failure);
   }
 
-  private List<Stored> signed(BackupSigners signers) throws IOException {
+  private List<StoredBackup> signed(BackupSigners signers) throws IOException {
     return directory.list().stream().filter(one -> isSigned(one.backup(), signers)).toList();
   }
 
@@ -127,7 +127,10 @@ final class BackupExchange {
    * accepted, so a site can neither invent rings nor displace an older ring's backup.
    */
   private boolean store(
-      KeyRingSaved saved, Optional<KeyRingId> ringId, BackupSigners signers, BackupTime time)
+      KeyRingSaved saved,
+      Optional<KeyRingId> ringId,
+      BackupSigners signers,
+      BackupClockReadings time)
       throws IOException {
     SealedBackup backup = SealedBackup.decode("the received file", saved.file());
     if (askedFor.filter(backup::isFor).isEmpty()
@@ -149,7 +152,7 @@ final class BackupExchange {
    * now.
    */
   Optional<ViewMessage> request(
-      RegionBackups facts, RecoveryKeys keys, boolean isForced, BackupTime time) {
+      RegionBackups facts, RecoveryKeys keys, boolean isForced, BackupClockReadings time) {
     Optional<String> state = facts.report().flatMap(BackupsChecked::keyRing);
     if (!facts.isOnline() || state.isEmpty() || facts.ringId().isEmpty() || facts.refuses(keys)) {
       askedFor = Optional.empty();
@@ -161,12 +164,12 @@ final class BackupExchange {
             .filter(
                 last ->
                     last.backup().isFor(keys.current())
-                        && !time.isOlder(last.storedAt(), BackupTime.DAILY))
+                        && !time.isOlder(last.storedAt(), BackupClockReadings.DAILY))
             .isPresent();
     boolean hasFailed =
         failure.isPresent() || facts.report().flatMap(BackupsChecked::failure).isPresent();
     if (!isForced && isFresh && !hasFailed && facts.isSaved(keys) && facts.pins(keys.current())) {
-      requests.forget();
+      requests.reset();
     } else if (requests.isDue(List.of(state, keys), time.steady()) || isForced) {
 
       askedFor = Optional.of(keys.current());
@@ -185,17 +188,17 @@ final class BackupExchange {
    *
    * @param own the head office's backups for the current key, the newest first
    */
-  Optional<ViewMessage> nextPiece(RegionBackups facts, List<Stored> own, BackupTime time)
-      throws IOException {
+  Optional<ViewMessage> nextPiece(
+      RegionBackups facts, List<StoredBackup> own, BackupClockReadings time) throws IOException {
     if (own.isEmpty() || !needs(facts, own.get(0))) {
-      pieces.forget();
+      pieces.reset();
       return Optional.empty();
     }
     BackupsChecked site = facts.report().orElseThrow();
     // A begun backup is finished first. Otherwise a slow site might never get a whole one.
     SealedBackup backup =
         own.stream()
-            .map(Stored::backup)
+            .map(StoredBackup::backup)
             .filter(
                 one ->
                     site.receiving().equals(Optional.of(one.id()))
@@ -219,9 +222,10 @@ final class BackupExchange {
    * Whether the site needs the newest backup. Without a change, a large backup is sent less often,
    * so that an idle site stays cheap.
    */
-  private static boolean needs(RegionBackups facts, Stored newest) {
+  private static boolean needs(RegionBackups facts, StoredBackup newest) {
     long seconds =
-        Math.max(BackupTime.DAILY.toSeconds(), newest.backup().size() / IDLE_BYTES_PER_SECOND);
+        Math.max(
+            BackupClockReadings.DAILY.toSeconds(), newest.backup().size() / IDLE_BYTES_PER_SECOND);
     Instant limit = newest.backup().label().at().minusSeconds(seconds);
     return facts.holding(newest).filter(held -> held.at().isAfter(limit)).isEmpty();
   }

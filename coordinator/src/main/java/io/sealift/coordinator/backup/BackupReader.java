@@ -46,19 +46,21 @@ final class BackupReader {
 
   private long read(String name, Consumer<ProducerRecord<String, byte @Nullable []>> sink)
       throws IOException {
-    if (in.readInt() != BackupFile.MAGIC) {
+    if (in.readInt() != JournalBackupFormat.MAGIC) {
       throw new IOException("%s: is not a journal backup".formatted(name));
     }
     int version = in.readUnsignedByte();
-    if (version != BackupFile.VERSION) {
+    if (version != JournalBackupFormat.VERSION) {
       throw new IOException(
           "%s: has version %d, but only %d is supported"
-              .formatted(name, version, BackupFile.VERSION));
+              .formatted(name, version, JournalBackupFormat.VERSION));
     }
-    for (int kind = in.readUnsignedByte(); kind != BackupFile.END; kind = in.readUnsignedByte()) {
-      require(kind == BackupFile.RECORD || kind == BackupFile.TOMBSTONE);
+    for (int kind = in.readUnsignedByte();
+        kind != JournalBackupFormat.END;
+        kind = in.readUnsignedByte()) {
+      require(kind == JournalBackupFormat.RECORD || kind == JournalBackupFormat.TOMBSTONE);
       String key = text();
-      byte @Nullable [] value = kind == BackupFile.RECORD ? bytes() : null;
+      byte @Nullable [] value = kind == JournalBackupFormat.RECORD ? bytes() : null;
       ProducerRecord<String, byte @Nullable []> record =
           new ProducerRecord<>(Topics.JOURNAL, 0, key, value);
       for (int left = in.readUnsignedByte(); left > 0; left--) {

@@ -12,9 +12,11 @@ public interface BackupSource {
    */
   Map<String, BackupContents> parts() throws IOException;
 
-  /** Returns the content of a backup: these parts, and the journal as it is when it is written. 
- * @throws IOException if the journal is missing or has lost records
- */
+  /**
+   * Returns the content of a backup: these parts, and the journal as it is when it is written.
+   *
+   * @throws IOException if the journal is missing or has lost records
+   */
   SealedBackup.Content withJournal(Map<String, BackupContents> parts)
       throws IOException, InterruptedException;
 }

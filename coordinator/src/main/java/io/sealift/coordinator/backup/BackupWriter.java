@@ -21,18 +21,18 @@ final class BackupWriter {
   BackupWriter(OutputStream file) throws IOException {
     this.digested = new DigestOutputStream(file, Hashes.newSha256());
     this.out = new DataOutputStream(new BufferedOutputStream(digested, 1 << 16));
-    out.writeInt(BackupFile.MAGIC);
-    out.writeByte(BackupFile.VERSION);
+    out.writeInt(JournalBackupFormat.MAGIC);
+    out.writeByte(JournalBackupFormat.VERSION);
   }
 
   void write(String key, byte @Nullable [] value, Headers headers) throws IOException {
-    out.writeByte(value == null ? BackupFile.TOMBSTONE : BackupFile.RECORD);
+    out.writeByte(value == null ? JournalBackupFormat.TOMBSTONE : JournalBackupFormat.RECORD);
     bytes(key.getBytes(UTF_8));
     if (value != null) {
       bytes(value);
     }
     Header[] all = headers.toArray();
-    if (all.length > BackupFile.MAX_HEADERS) {
+    if (all.length > JournalBackupFormat.MAX_HEADERS) {
       throw new IOException("a record of the journal has %d headers".formatted(all.length));
     }
     out.writeByte(all.length);
@@ -53,7 +53,7 @@ final class BackupWriter {
    * incomplete.
    */
   long end() throws IOException {
-    out.writeByte(BackupFile.END);
+    out.writeByte(JournalBackupFormat.END);
     out.writeLong(records);
     out.flush();
     out.write(digested.getMessageDigest().digest());

@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.model.RegionId;
-import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.BackupApi;
@@ -20,7 +20,7 @@ import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +68,7 @@ public final class ClusterBackups implements AutoCloseable {
    * @param owner whether this coordinator owns the engine. Only the owner sends its backups
    * @param sender may lose a message
    */
-  public record Sites(
+  public record SiteChannel(
       BooleanSupplier owner,
       Predicate<RegionId> online,
       BiConsumer<RegionId, ViewMessage> sender) {}
@@ -77,14 +77,14 @@ public final class ClusterBackups implements AutoCloseable {
   private final ClusterView view;
   private final InstantSource clock;
   private final InstantSource steady;
-  private final OwnBackups own;
-  private final Optional<DirectoryCopy> copy;
-  private final Schedule thread = new Schedule("backups");
+  private final HeadOfficeBackupScheduler own;
+  private final Optional<BackupDirectoryMirror> copy;
+  private final BackgroundScheduler thread = new BackgroundScheduler("backups");
   private final Map<Region, BackupExchange> exchanges = new ConcurrentHashMap<>();
   private final Map<String, Instant> lagsSince = new ConcurrentHashMap<>();
   private final AtomicBoolean hasNews = new AtomicBoolean();
   private final AtomicLong requested = new AtomicLong();
-  private volatile BackupFacts facts;
+  private volatile BackupRoundResult facts;
   private volatile long finished;
   private volatile Instant roundBegunAt = Instant.MAX;
 
@@ -109,12 +109,12 @@ public final class ClusterBackups implements AutoCloseable {
     this.view = view;
     this.clock = clock;
     this.steady = steady;
-    this.own = new OwnBackups(files, source, view, steady);
-    this.copy = directory.map(DirectoryCopy::new);
-    this.facts = BackupFacts.NONE;
+    this.own = new HeadOfficeBackupScheduler(files, source, view, steady);
+    this.copy = directory.map(BackupDirectoryMirror::new);
+    this.facts = BackupRoundResult.NONE;
   }
 
-  public void start(Sites sites) {
+  public void start(SiteChannel sites) {
     thread.repeat(
         Duration.ZERO,
         STEP,
@@ -122,17 +122,17 @@ public final class ClusterBackups implements AutoCloseable {
           if (steps++ % QUIET_STEPS == 0
               || hasNews.getAndSet(false)
               || finished < requested.get()) {
-            round(sites);
+            runRound(sites);
           }
         });
   }
 
   /** Takes every message of an agent, and ignores all but those about backups. */
-  public void heard(AgentMessage message) {
+  public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.BackupsChecked
         || message instanceof AgentMessage.KeyRingSaved) {
       view.read(state -> Region.active(state, message.region()))
-          .ifPresent(region -> exchange(region).heard(message));
+          .ifPresent(region -> exchange(region).onAgentMessage(message));
       hasNews.set(true);
     }
   }
@@ -148,8 +148,8 @@ public final class ClusterBackups implements AutoCloseable {
   }
 
   /** Does all work that is due. Only for one thread, and only in place of {@link #start}. */
-  public void round(Sites sites) throws InterruptedException {
-    BackupTime time = time();
+  public void runRound(SiteChannel sites) throws InterruptedException {
+    BackupClockReadings time = time();
     roundBegunAt = time.steady();
     boolean isForced = begun == finished && begun < requested.get();
     if (isForced) {
@@ -163,10 +163,10 @@ public final class ClusterBackups implements AutoCloseable {
         end(facts.failed(incomplete.get()), time, true);
         return;
       }
-      Optional<RecoveryFile> recovery = RecoveryFile.read(files);
+      Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(files);
       Map<BackupExchange, RegionBackups> regions = receive(sites, time);
       if (recovery.isEmpty()) {
-        end(BackupFacts.withoutKey(List.copyOf(regions.values())), time, true);
+        end(BackupRoundResult.withoutKey(List.copyOf(regions.values())), time, true);
         return;
       }
       regions.forEach(
@@ -182,7 +182,7 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  private Map<BackupExchange, RegionBackups> receive(Sites sites, BackupTime time)
+  private Map<BackupExchange, RegionBackups> receive(SiteChannel sites, BackupClockReadings time)
       throws IOException {
     List<Region> active =
         view.read(
@@ -234,10 +234,10 @@ public final class ClusterBackups implements AutoCloseable {
   }
 
   private void saveAndSend(
-      RecoveryFile recovery,
+      PublicRecoveryKeyFile recovery,
       Map<BackupExchange, RegionBackups> exchanged,
-      Sites sites,
-      BackupTime time)
+      SiteChannel sites,
+      BackupClockReadings time)
       throws IOException, InterruptedException {
     List<RegionBackups> regions = List.copyOf(exchanged.values());
     boolean isForced =
@@ -246,7 +246,7 @@ public final class ClusterBackups implements AutoCloseable {
                 || begunAt.plus(RING_TIMEOUT).isBefore(time.steady()));
     own.update(recovery, regions, isForced, sites.owner().getAsBoolean(), time);
     PublicRecoveryKey key = recovery.keys().current();
-    List<Stored> stored = own.list(key);
+    List<StoredBackup> stored = own.list(key);
     // Send nothing before a restore is confirmed, because the sites may hold newer backups.
     boolean isConfirmed = view.read(Restore::of).map(Restore::confirmed).orElse(true);
     boolean maySend = isConfirmed && sites.owner().getAsBoolean();
@@ -258,19 +258,19 @@ public final class ClusterBackups implements AutoCloseable {
             .ifPresent(piece -> sites.sender().accept(region.id(), piece));
       }
     }
-    joiningKeys().expire(time.now());
-    Optional<DirectoryCopy.Result> copied =
+    joinKeyRings().expire(time.now());
+    Optional<BackupDirectoryMirror.Result> copied =
         isConfirmed && !stored.isEmpty()
             ? copy.map(directory -> directory.update(stored.get(0), time))
             : Optional.empty();
     end(
-        new BackupFacts(
+        new BackupRoundResult(
             Optional.of(recovery),
             stored,
             own.isCurrent(),
             own.failure(),
             copied,
-            copied.filter(DirectoryCopy.Result::isElsewhere).isPresent()
+            copied.filter(BackupDirectoryMirror.Result::isElsewhere).isPresent()
                 ? Optional.empty()
                 : own.excess(stored),
             regions),
@@ -278,7 +278,7 @@ public final class ClusterBackups implements AutoCloseable {
         isForced);
   }
 
-  private void end(BackupFacts found, BackupTime time, boolean answersRequest) {
+  private void end(BackupRoundResult found, BackupClockReadings time, boolean answersRequest) {
     List<String> lagging =
         found.machines(time).stream()
             .filter(ClusterBackups::lags)
@@ -296,32 +296,33 @@ public final class ClusterBackups implements AutoCloseable {
     return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);
   }
 
-  private BackupTime time() {
+  private BackupClockReadings time() {
     Instant now = clock.instant();
     Instant confirmed = view.read(state -> ClockReading.confirmed(state, now));
-    return new BackupTime(now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);
+    return new BackupClockReadings(
+        now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);
   }
 
   /** Returns the status of the last round without disk access; no machines before the first. */
   public BackupApi.BackupsJson status() {
     boolean isRunning = finished < requested.get();
-    BackupTime time = time();
+    BackupClockReadings time = time();
     boolean hangs = roundBegunAt.isBefore(time.steady().minus(PATIENCE));
-    BackupFacts last = hangs ? facts.failed("its disk or Kafka does not answer") : facts;
+    BackupRoundResult last = hangs ? facts.failed("its disk or Kafka does not answer") : facts;
     List<MachineBackupJson> machines =
-        last.equals(BackupFacts.NONE)
+        last.equals(BackupRoundResult.NONE)
             ? List.of()
             : last.machines(time).stream()
                 .map(machine -> isPending(machine, time) ? machine.pending() : machine)
                 .toList();
     return new BackupApi.BackupsJson(
         last.recovery().map(file -> file.keys().current().fingerprint()),
-        last.recovery().flatMap(RecoveryFile::checkedAt),
+        last.recovery().flatMap(PublicRecoveryKeyFile::checkedAt),
         isRunning,
         machines);
   }
 
-  private boolean isPending(MachineBackupJson machine, BackupTime time) {
+  private boolean isPending(MachineBackupJson machine, BackupClockReadings time) {
     return lags(machine)
         && lagsSince
             .getOrDefault(machine.machine(), Instant.MIN)
@@ -353,9 +354,9 @@ public final class ClusterBackups implements AutoCloseable {
    *
    * @throws RefusedException with {@code CONFLICT} if it cannot be read
    */
-  public Optional<RecoveryFile> recovery() {
+  public Optional<PublicRecoveryKeyFile> recovery() {
     try {
-      return RecoveryFile.read(files);
+      return PublicRecoveryKeyFile.read(files);
     } catch (IOException e) {
       throw RefusedException.conflict("recoveryKey", Directories.reason(e));
     }
@@ -366,9 +367,10 @@ public final class ClusterBackups implements AutoCloseable {
    *
    * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written
    */
-  public synchronized void changeRecovery(Function<Optional<RecoveryFile>, RecoveryFile> change) {
+  public synchronized void changeRecovery(
+      Function<Optional<PublicRecoveryKeyFile>, PublicRecoveryKeyFile> change) {
     try {
-      RecoveryFile changed = change.apply(recovery());
+      PublicRecoveryKeyFile changed = change.apply(recovery());
       changed.write(files);
       end(facts.withRecovery(Optional.of(changed)), time(), false);
       hasNews.set(true);
@@ -377,13 +379,13 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  public JoiningKeys joiningKeys() {
-    return new JoiningKeys(files.backups().resolve("joining"));
+  public JoinKeyRingStore joinKeyRings() {
+    return new JoinKeyRingStore(files.backups().resolve("joining"));
   }
 
   @Override
   public void close() {
     thread.close();
-    copy.ifPresent(DirectoryCopy::close);
+    copy.ifPresent(BackupDirectoryMirror::close);
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.model.Generation;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupParts;
@@ -41,7 +41,7 @@ public record HeadOfficeBackup(CoordinatorFiles files, JournalTopic journal, Mac
     Map<String, byte[]> own = new HashMap<>();
     own.put(SECRETS, Files.readAllBytes(files.secrets()));
     // Omit checkedAt, so that a check of the recovery key triggers no backup. A restore sets it.
-    RecoveryFile.read(files)
+    PublicRecoveryKeyFile.read(files)
         .ifPresent(
             recovery ->
                 own.put(RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
@@ -56,8 +56,8 @@ public record HeadOfficeBackup(CoordinatorFiles files, JournalTopic journal, Mac
   @Override
   public SealedBackup.Content withJournal(Map<String, BackupContents> parts)
       throws IOException, InterruptedException {
-    Generation seen = JournalMark.open(files.journalMark()).newest();
-    JournalTopic.Extent extent =
+    Generation seen = JournalHighWaterMark.open(files.journalMark()).newest();
+    JournalTopic.OffsetRange extent =
         journal
             .extent()
             .filter(found -> found.first() == 0)

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.backup;
 
-import io.sealift.coordinator.decision.region.RestoreMark;
+import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
@@ -25,9 +25,9 @@ import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a backup to an empty journal, with the {@link RestoreMark}, in one transaction. Otherwise,
- * after a failure, half of a journal would look like a complete one. The restore uses the engine's
- * transactional id, so no coordinator can decide meanwhile. Confined to one thread.
+ * Writes a backup to an empty journal, with the {@link PostRestoreRecords}, in one transaction.
+ * Otherwise, after a failure, half of a journal would look like a complete one. The restore uses
+ * the engine's transactional id, so no coordinator can decide meanwhile. Confined to one thread.
  */
 public final class JournalRestore {
   // The longest transaction timeout that Kafka brokers allow by default.
@@ -35,7 +35,7 @@ public final class JournalRestore {
 
   private final String name;
   private final Source source;
-  private final RestoreMark mark = new RestoreMark();
+  private final PostRestoreRecords mark = new PostRestoreRecords();
   private final JournalSummary summary;
 
   /** Opens the bytes that {@link JournalTopic#backUp} wrote. It is called several times. */
@@ -110,7 +110,9 @@ public final class JournalRestore {
       Consumer<ProducerRecord<String, byte @Nullable []>> journal)
       throws IOException {
     read((key, entity) -> {}, journal);
-    // Other coordinators refuse a generation below the one that they have seen, which is unknown here. The epoch second exceeds it, because the engine changes its owner less than once a second.
+    // Other coordinators refuse a generation below the one that they have seen, which is unknown
+    // here. The epoch second exceeds it, because the engine changes its owner less than once a
+    // second.
     long highest = Math.max(summary.generation().number(), seen.number());
     Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.engine.GenerationGate;
+import io.sealift.coordinator.engine.GenerationFence;
 import io.sealift.coordinator.engine.JournalCodec;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Facts about a journal or its backup, collected from its records. Confined to one thread. */
 public final class JournalSummary {
-  private final GenerationGate gate = new GenerationGate();
+  private final GenerationFence gate = new GenerationFence();
   private final Map<String, String> unreadable = new TreeMap<>();
 
   /**

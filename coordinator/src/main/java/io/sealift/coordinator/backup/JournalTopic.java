@@ -5,15 +5,15 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.model.Generation;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.AdminAnswers;
+import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.FetchMonitor;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.LoneConsumer;
 import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public record JournalTopic(KafkaSettings settings) {
    * @param topicId changes when the topic is created again
    * @param first 0, unless records were lost
    */
-  public record Extent(String topicId, long first, long end) {}
+  public record OffsetRange(String topicId, long first, long end) {}
 
   private interface Sink {
     void take(String key, byte @Nullable [] value, Headers headers) throws IOException;
@@ -68,17 +68,17 @@ public record JournalTopic(KafkaSettings settings) {
    *
    * @throws IOException if Kafka refuses or does not answer
    */
-  public Optional<Extent> extent() throws IOException, InterruptedException {
+  public Optional<OffsetRange> extent() throws IOException, InterruptedException {
     try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT));
-        LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
+        StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
       Uuid id =
-          AdminAnswers.value(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
+          AdminFutures.await(admin.describeTopics(List.of(Topics.JOURNAL)).allTopicNames())
               .values()
               .iterator()
               .next()
               .topicId();
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
-      return Optional.of(new Extent(id.toString(), first, end(consumer)));
+      return Optional.of(new OffsetRange(id.toString(), first, end(consumer)));
     } catch (UnknownTopicOrPartitionException e) {
       return Optional.empty();
     } catch (KafkaException e) {
@@ -128,9 +128,9 @@ public record JournalTopic(KafkaSettings settings) {
    * leave.
    */
   public boolean hasCoordinators() throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.POLL, STOP_TIME);
+    RetryLoop retries = new RetryLoop(Backoff.POLL, STOP_TIME);
     try (Admin admin = Admin.create(settings.admin(ADMIN_TIMEOUT))) {
-      while (AdminAnswers.value(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
+      while (AdminFutures.await(admin.describeConsumerGroups(List.of(Topics.ENGINE_GROUP)).all())
           .values()
           .stream()
           .anyMatch(group -> !group.members().isEmpty())) {
@@ -191,7 +191,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   private void read(Sink sink) throws IOException {
-    try (LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
       copy(consumer, sink);
     } catch (KafkaException e) {
       throw failure("read", e);

@@ -3,7 +3,7 @@ package io.sealift.coordinator.backup;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.BackupRetention;
 import io.sealift.operations.backup.PublicRecoveryKey;
 import io.sealift.operations.backup.RecoveryKeys;
@@ -25,21 +25,21 @@ record RegionBackups(
     RegionId id,
     Optional<KeyRingId> ringId,
     BackupDirectory directory,
-    List<Stored> stored,
+    List<StoredBackup> stored,
     Optional<BackupsChecked> report,
     boolean isLocal,
     boolean isOnline,
     Optional<String> failure) {
-  boolean uses(Stored backup) {
+  boolean uses(StoredBackup backup) {
     return ringId.map(KeyRingId::value).equals(Optional.of(backup.backup().label().series()));
   }
 
   /** The last backup of the ring in use. */
-  Optional<Stored> last() {
+  Optional<StoredBackup> last() {
     return stored.stream().filter(this::uses).findFirst();
   }
 
-  List<Stored> lastOfEachRing() {
+  List<StoredBackup> lastOfEachRing() {
     return BackupRetention.lastOfEachSeries(stored);
   }
 
@@ -55,7 +55,7 @@ record RegionBackups(
   boolean isSaved(RecoveryKeys keys) {
     Optional<String> state = report.flatMap(BackupsChecked::keyRing);
     return last()
-        .map(Stored::backup)
+        .map(StoredBackup::backup)
         .filter(backup -> keys.all().stream().anyMatch(backup::isFor))
         .filter(backup -> state.map(backup.label().state()::equals).orElse(true))
         .isPresent();
@@ -75,7 +75,7 @@ record RegionBackups(
   }
 
   /** The head office's backup at the site, if it has the same state as this one. */
-  Optional<AgentMessage.HeldBackup> holding(Stored backup) {
+  Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
     return report
         .flatMap(BackupsChecked::held)
         .filter(held -> held.state().equals(backup.backup().label().state()));

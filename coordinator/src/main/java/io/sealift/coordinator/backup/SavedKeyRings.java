@@ -5,7 +5,7 @@ import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
 import io.sealift.operations.backup.BackupDirectory;
-import io.sealift.operations.backup.BackupDirectory.Stored;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.BackupParts;
 import io.sealift.operations.backup.SealedBackup;
 import java.io.IOException;
@@ -33,9 +33,9 @@ public final class SavedKeyRings {
   public static final String CLUSTER = "cluster";
 
   /**
-   * The total size limit for the key rings of other machines. The smallest come first, so a hostile site can
-   * neither displace the others nor make the backup too large to send. A site sends a missing one
-   * again.
+   * The total size limit for the key rings of other machines. The smallest come first, so a hostile
+   * site can neither displace the others nor make the backup too large to send. A site sends a
+   * missing one again.
    */
   private static final int MAX_BYTES = 256 << 10;
 
@@ -49,8 +49,8 @@ public final class SavedKeyRings {
       left -= region.isLocal() ? 0 : size(region);
       Map<String, byte[]> files = new HashMap<>();
       cluster.ifPresent(id -> files.put(CLUSTER, id.value().getBytes(StandardCharsets.UTF_8)));
-      for (Stored last :
-          region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<Stored>of()) {
+      for (StoredBackup last :
+          region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<StoredBackup>of()) {
         // Skip a damaged file. The next round reports it as a problem of its region alone.
         String ring = last.backup().label().series();
         region

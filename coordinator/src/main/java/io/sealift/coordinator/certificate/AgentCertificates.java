@@ -3,7 +3,7 @@ package io.sealift.coordinator.certificate;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,20 +19,23 @@ import java.util.TreeMap;
 final class AgentCertificates {
   private static final Duration SILENCE = AgentMessage.RESTING_REPEAT.multipliedBy(2);
 
-  record Held(AgentName agent, X509Certificate certificate, Instant heardAt) {}
+  record PresentedCertificate(AgentName agent, X509Certificate certificate, Instant heardAt) {}
 
-  private final Map<RegionId, Held> earliest = new TreeMap<>();
-  private final Map<RegionId, Held> waiting = new HashMap<>();
+  private final Map<RegionId, PresentedCertificate> earliest = new TreeMap<>();
+  private final Map<RegionId, PresentedCertificate> waiting = new HashMap<>();
 
-  synchronized void heard(Held held) {
+  synchronized void heard(PresentedCertificate held) {
     earliest.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
     waiting.merge(held.agent().region(), held, AgentCertificates::moreUrgent);
   }
 
-  private static Held moreUrgent(Held old, Held fresh) {
+  private static PresentedCertificate moreUrgent(
+      PresentedCertificate old, PresentedCertificate fresh) {
     boolean isOutdated =
         old.agent().equals(fresh.agent()) || old.heardAt().plus(SILENCE).isBefore(fresh.heardAt());
-    return isOutdated || Expiry.of(fresh.certificate()).isBefore(Expiry.of(old.certificate()))
+    return isOutdated
+            || CertificateExpiry.of(fresh.certificate())
+                .isBefore(CertificateExpiry.of(old.certificate()))
         ? fresh
         : old;
   }
@@ -40,7 +43,7 @@ final class AgentCertificates {
   /**
    * For each region, the certificate that expires first. It stays while the whole region is silent.
    */
-  synchronized List<Held> earliest() {
+  synchronized List<PresentedCertificate> earliest() {
     return List.copyOf(earliest.values());
   }
 
@@ -48,8 +51,8 @@ final class AgentCertificates {
    * Like {@link #earliest}, but only among the certificates that were presented since the last
    * call.
    */
-  synchronized List<Held> takeWaiting() {
-    List<Held> taken = List.copyOf(waiting.values());
+  synchronized List<PresentedCertificate> takeWaiting() {
+    List<PresentedCertificate> taken = List.copyOf(waiting.values());
     waiting.clear();
     return taken;
   }

@@ -71,16 +71,17 @@ public record AuthoritySettings(
   /** The rights of a Kafka super user, if the directory has the certificate {@code admin}. */
   public Optional<KafkaSettings> kafkaAdmin(String servers) {
     RoleCertificate admin = new RoleCertificate(directory.resolve(Principals.ADMIN));
-if (!admin.isPresent()) {
-return Optional.empty();
-}
-return Optional.of(new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
+    if (!admin.isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new KafkaSettings(servers, RoleCertificate.clientProperties(admin.directory())));
   }
 
   /** The file with the coordinator's certificate and key, if the directory has it. */
   public static Optional<Path> coordinatorIn(Path directory) {
     Path file = directory.resolve(Principals.COORDINATOR).resolve(RoleCertificate.BOTH);
-return Files.exists(file) ? Optional.of(file) : Optional.empty();
+    return Files.exists(file) ? Optional.of(file) : Optional.empty();
   }
 
   /** Returns the login for an access key, or empty if {@code authority.join-url} is not set. */

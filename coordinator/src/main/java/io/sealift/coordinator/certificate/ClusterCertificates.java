@@ -7,24 +7,24 @@ import io.sealift.coordinator.state.Region;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.BrokerCertificates;
+import io.sealift.net.kafka.BrokerCertificateMonitor;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
-import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.telemetry.CertificateGauges;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
-import io.sealift.security.tls.Expiry;
-import io.sealift.security.tls.ExpiryLog;
-import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.CertificateExpiry;
+import io.sealift.security.tls.CertificateExpiryLog;
 import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ReloadingCertificate;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,11 +67,11 @@ public final class ClusterCertificates implements AutoCloseable {
   private final InstantSource clock;
   private final AgentCertificates agents = new AgentCertificates();
   private final Map<Holder, Supplier<X509Certificate>> ownCertificates = new ConcurrentHashMap<>();
-  private final Schedule timer = new Schedule("certificates");
-  private final SiteBudget renewals = SiteBudget.ofChanges();
-  private final SiteBudget faults = SiteBudget.ofFaults();
-  private final ExpiryLog warnings = new ExpiryLog();
-  private volatile Optional<BrokerCertificates> brokers = Optional.empty();
+  private final BackgroundScheduler timer = new BackgroundScheduler("certificates");
+  private final SiteTokenBucket renewals = SiteTokenBucket.ofChanges();
+  private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
+  private final CertificateExpiryLog warnings = new CertificateExpiryLog();
+  private volatile Optional<BrokerCertificateMonitor> brokers = Optional.empty();
 
   private volatile Supplier<Optional<String>> apiFiles = Optional::empty;
 
@@ -138,13 +138,13 @@ public final class ClusterCertificates implements AutoCloseable {
    */
   public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
     startRenewals();
-    OwnCertificate.open(settings.clientCertificate(), clock.instant())
+    ReloadingCertificate.open(settings.clientCertificate(), clock.instant())
         .ifPresent(
             own -> {
               CertificateGauges.register(meters, "kafka-client", clock, own::expiresAt);
               watch(Holder.KAFKA_CLIENT, own::current);
             });
-    brokers = Optional.of(BrokerCertificates.start(settings, meters, clock));
+    brokers = Optional.of(BrokerCertificateMonitor.start(settings, meters, clock));
   }
 
   public void watchApiFiles(Supplier<Optional<String>> problem) {
@@ -184,25 +184,25 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /** Takes every message of an agent, and ignores all but certificates. */
-  public void heard(AgentMessage message) {
+  public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.CertificateHeld held) {
       AgentName agent = new AgentName(held.region(), held.agentId());
       try {
         agents.heard(
-            new AgentCertificates.Held(
+            new AgentCertificates.PresentedCertificate(
                 agent,
                 Pem.certificates(holder(agent), held.certificate()).get(0),
                 clock.instant()));
       } catch (IOException e) {
         if (faults.take(held.region().value(), 1, clock.millis())) {
-          ExpiryLog.notRenewed(e);
+          CertificateExpiryLog.notRenewed(e);
         }
       }
     }
   }
 
   /** Whether the certificate has the name of the region that shows it, and the region exists. */
-  private boolean isOwn(AgentCertificates.Held held) {
+  private boolean isOwn(AgentCertificates.PresentedCertificate held) {
     return view.read(state -> Region.active(state, held.agent().region()))
         .filter(
             region -> region.principal().equals(TlsCertificate.commonNameOf(held.certificate())))
@@ -210,7 +210,7 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   void renewAgents(AuthoritySettings own, Sender sender) throws InterruptedException {
-    for (AgentCertificates.Held held : agents.takeWaiting()) {
+    for (AgentCertificates.PresentedCertificate held : agents.takeWaiting()) {
       try {
         Optional<X509Certificate> renewed =
             isOwn(held) ? own.at(clock.instant()).renewed(held.certificate()) : Optional.empty();
@@ -222,7 +222,7 @@ public final class ClusterCertificates implements AutoCloseable {
                   held.agent().region(), Pem.of(List.of(renewed.get()))));
         }
       } catch (IOException e) {
-        ExpiryLog.notRenewed(e);
+        CertificateExpiryLog.notRenewed(e);
       }
     }
   }
@@ -231,7 +231,7 @@ public final class ClusterCertificates implements AutoCloseable {
     try {
       own.at(clock.instant()).renewAll();
     } catch (IOException e) {
-      ExpiryLog.notRenewed(e);
+      CertificateExpiryLog.notRenewed(e);
     }
   }
 
@@ -258,10 +258,10 @@ public final class ClusterCertificates implements AutoCloseable {
     ownCertificates.forEach(
         (holder, own) -> all.add(describe(holder, holder.words(), Optional.empty(), own.get())));
     brokers
-        .map(BrokerCertificates::shown)
+        .map(BrokerCertificateMonitor::shown)
         .orElse(Map.of())
         .forEach((name, shown) -> all.add(describe(Holder.BROKER, name, Optional.empty(), shown)));
-    for (AgentCertificates.Held held : agents.earliest()) {
+    for (AgentCertificates.PresentedCertificate held : agents.earliest()) {
       RegionId region = held.agent().region();
       if (view.read(state -> state.regions().contains(region))) {
         all.add(
@@ -292,11 +292,12 @@ public final class ClusterCertificates implements AutoCloseable {
                 () ->
                     Optional.of(
                         Duration.between(
-                                certificate.getNotBefore().toInstant(), Expiry.of(certificate))
+                                certificate.getNotBefore().toInstant(),
+                                CertificateExpiry.of(certificate))
                             .dividedBy(4)))
-            .filter(overdue -> overdue.compareTo(Expiry.WARNING) < 0)
-            .orElse(Expiry.WARNING);
-    Instant end = Expiry.of(certificate);
+            .filter(overdue -> overdue.compareTo(CertificateExpiry.WARNING) < 0)
+            .orElse(CertificateExpiry.WARNING);
+    Instant end = CertificateExpiry.of(certificate);
     return new WatchedCertificate(
         holder,
         new CertificateJson(
@@ -311,7 +312,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private static boolean renews(CertificateDirectory directory, X509Certificate certificate) {
     try {
       return directory.hasIssued(certificate)
-          && Expiry.of(certificate).isBefore(directory.authority().self().expiresAt());
+          && CertificateExpiry.of(certificate).isBefore(directory.authority().self().expiresAt());
     } catch (IOException e) {
       return false;
     }
@@ -320,6 +321,6 @@ public final class ClusterCertificates implements AutoCloseable {
   @Override
   public void close() {
     timer.close();
-    brokers.ifPresent(BrokerCertificates::close);
+    brokers.ifPresent(BrokerCertificateMonitor::close);
   }
 }

@@ -54,7 +54,10 @@ public sealed interface AccountCommand extends Command {
   /** Removes a webhook. Only for administrators. Outcome: the webhook's id. */
   record RemoveWebhook(String webhookId) implements AccountCommand {}
 
-  /** Saves a webhook's delivery state after the notifier has sent events. Release events that the engine has queued meanwhile stay queued. Outcome: the webhook's id. */
+  /**
+   * Saves a webhook's delivery state after the notifier has sent events. Release events that the
+   * engine has queued meanwhile stay queued. Outcome: the webhook's id.
+   */
   record SaveWebhook(Webhook webhook, List<Webhook.Event> done) implements AccountCommand {
     public Webhook appliedTo(Webhook stored) {
       return webhook.withPending(stored.pending()).queue(webhook.pending(), done);

@@ -25,9 +25,9 @@ public sealed interface CatalogCommand extends Command {
    * @param force true to delete it in spite of holds
    */
   record DeleteImage(
-      Optional<String> region, String imageId, Retention snapshots, Optional<Boolean> force)
+      Optional<String> region, String imageId, SnapshotRetention snapshots, Optional<Boolean> force)
       implements CatalogCommand {
-    public DeleteImage(Optional<String> region, String imageId, Retention snapshots) {
+    public DeleteImage(Optional<String> region, String imageId, SnapshotRetention snapshots) {
       this(region, imageId, snapshots, Optional.empty());
     }
   }
@@ -79,11 +79,11 @@ public sealed interface CatalogCommand extends Command {
    * @param removedKeys tags to remove before the new ones are added
    */
   record ChangeTags(
-      Resource resource,
+      ResourceType resource,
       Optional<String> region,
       List<String> ids,
       Map<String, String> tags,
-      Removed removed,
+      TagRemoval removed,
       List<String> removedKeys)
       implements CatalogCommand {
     public ChangeTags {
@@ -94,11 +94,11 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /** Moves a resource to a resource group. Outcome: the resource's id. */
-  record JoinGroup(Resource resource, String region, String id, String groupId)
+  record JoinGroup(ResourceType resource, String region, String id, String groupId)
       implements CatalogCommand {}
 
   /** Creates an alias for a key, or moves an alias to another key. Outcome: the alias. */
-  record PutAlias(String region, String alias, String keyId, Existing existing)
+  record PutAlias(String region, String alias, String keyId, ExistingAlias existing)
       implements CatalogCommand {}
 
   /** Deletes an alias. Outcome: the alias. */
@@ -112,13 +112,13 @@ public sealed interface CatalogCommand extends Command {
   record KeepIntervalText(String keyId, String text) implements CatalogCommand {}
 
   /** What happens to the snapshots of a deleted image. */
-  enum Retention {
+  enum SnapshotRetention {
     KEEP,
     DELETE
   }
 
   /** The kinds of resources that can have tags. */
-  enum Resource {
+  enum ResourceType {
     IMAGE,
     SNAPSHOT,
     KEY,
@@ -126,13 +126,13 @@ public sealed interface CatalogCommand extends Command {
   }
 
   /** Which tags are removed. */
-  enum Removed {
+  enum TagRemoval {
     NAMED,
     ALL
   }
 
   /** Whether an alias must exist already. */
-  enum Existing {
+  enum ExistingAlias {
     REFUSED,
     REQUIRED
   }

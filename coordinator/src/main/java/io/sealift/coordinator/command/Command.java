@@ -48,7 +48,7 @@ public sealed interface Command
    * Returns whether the command adds images or snapshots. Such commands are refused when the
    * cluster is low on space.
    */
-  default boolean bringsData() {
+  default boolean addsData() {
     return this instanceof SubmitCopy
         || this instanceof SubmitImport
         || this instanceof CatalogCommand.CreateSnapshot
@@ -74,7 +74,8 @@ public sealed interface Command
    * Creates an image from uploaded disks, unless it exists. Outcome: an {@code ImportAnswer}, and
    * the job's id if there is one.
    *
-   * @param noRoom the refusal to use if the import needs space; set while the cluster is low on space. Only the engine knows whether the import adds data
+   * @param noRoom the refusal to use if the import needs space; set while the cluster is low on
+   *     space. Only the engine knows whether the import adds data
    */
   record SubmitImport(ImportRequest request, Optional<String> accessKeyId, Optional<Refusal> noRoom)
       implements Command {

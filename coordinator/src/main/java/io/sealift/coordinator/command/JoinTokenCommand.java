@@ -18,7 +18,7 @@ public sealed interface JoinTokenCommand extends Command {
    *
    * @param holder the SHA-256 of the public key
    */
-  record UseJoinToken(String tokenId, String holder, Optional<WantedLogin> login)
+  record UseJoinToken(String tokenId, String holder, Optional<RequestedLogin> login)
       implements JoinTokenCommand {}
 
   /**
@@ -26,5 +26,5 @@ public sealed interface JoinTokenCommand extends Command {
    *
    * @param earlierKeyId the access key that the machine got when it joined before
    */
-  record WantedLogin(AccountCommand.NewKey key, Optional<String> earlierKeyId) {}
+  record RequestedLogin(AccountCommand.NewKey key, Optional<String> earlierKeyId) {}
 }

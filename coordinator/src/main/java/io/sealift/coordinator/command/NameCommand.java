@@ -36,7 +36,7 @@ public sealed interface NameCommand extends Command {
       String image,
       Optional<String> region,
       boolean allVersions,
-      CatalogCommand.Retention snapshots,
+      CatalogCommand.SnapshotRetention snapshots,
       Optional<Boolean> force)
       implements NameCommand {}
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 public sealed interface RegionCommand extends Command {
   /**
    * Adds a region, unless it exists. Its topics must exist.
- *
- * @param generation the lowest generation that the region may get
+   *
+   * @param generation the lowest generation that the region may get
    */
   record AddRegion(RegionId region, int generation) implements RegionCommand {}
 
@@ -23,7 +23,8 @@ public sealed interface RegionCommand extends Command {
   record RemoveRegion(String region, boolean force) implements RegionCommand {}
 
   /**
-   * Gives up a region's certificates, store and key ring. Outcome: the id of the operation that lists the lost data.
+   * Gives up a region's certificates, store and key ring. Outcome: the id of the operation that
+   * lists the lost data.
    *
    * @param generation the lowest generation that the region may get
    * @param force true to continue even if the only copy of an image is in the region

@@ -29,10 +29,10 @@ public sealed interface StackCommand extends Command {
   }
 
   /** Deletes a stack and cancels its running copies. Outcome: the stack's id. */
-  record DeleteStack(String region, String stackId, Kept images) implements StackCommand {}
+  record DeleteStack(String region, String stackId, KeptImages images) implements StackCommand {}
 
   /** Which finished images are kept when a stack is deleted. */
-  enum Kept {
+  enum KeptImages {
     ALL,
     NONE
   }

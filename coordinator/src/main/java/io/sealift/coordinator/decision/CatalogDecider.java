@@ -10,7 +10,7 @@ import io.sealift.coordinator.decision.lifecycle.HoldDecider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.decision.version.Releases;
+import io.sealift.coordinator.decision.version.ReleaseDecider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.rules.CatalogChange;
@@ -27,7 +27,7 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Webhook;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RequestToken;
@@ -43,7 +43,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
     } else if (command instanceof CatalogCommand.CreateImage create) {
       return createImage(account, create.request());
     } else if (command instanceof CatalogCommand.CancelCopy cancel) {
-      Image image = DeletionRules.cancelled(state(), account, cancel);
+      Image image = DeletionRules.requireCancellableCopy(state(), account, cancel);
       lifecycle().cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
       return image.imageId().value();
     } else if (command instanceof CatalogCommand.DeleteImage delete) {
@@ -123,7 +123,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   private String createImage(AccountId account, CreateImageRequest request) {
-    if (jobs().accepted(account, request.token(), request).isPresent()) {
+    if (jobs().findByToken(account, request.token(), request).isPresent()) {
       return CreateImageRules.idOf(account, request.token()).value();
     }
     CatalogChange change =
@@ -131,11 +131,11 @@ record CatalogDecider(DecisionContext context) implements Decider {
     String imageId = apply(change);
     if (!change.put().isEmpty()) {
       Image image = state().image(imageId).orElseThrow();
-      ledger().entered(image);
-      ledger().finished(image);
+      ledger().imageAdded(image);
+      ledger().imageFinished(image);
     }
     Snapshot system = state().snapshot(request.snapshots().get(0)).orElseThrow();
-    jobs().remember(account, new RequestToken(request.token()), system.jobId(), request);
+    jobs().rememberToken(account, new RequestToken(request.token()), system.jobId(), request);
     return imageId;
   }
 
@@ -148,13 +148,14 @@ record CatalogDecider(DecisionContext context) implements Decider {
     String id = apply(ImageRules.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
-      ledger().entered(image);
-      ledger().left(before.get());
+      ledger().imageAdded(image);
+      ledger().imageRemoved(before.get());
       ledger().keepWithdrawn(image.version());
     } else if (!image.build(state()).equals(build)) {
       ledger().changedBuild(image);
     }
-    Releases releases = new Releases(context, new NamedVersions(state(), image.version().nameId()));
+    ReleaseDecider releases =
+        new ReleaseDecider(context, new ImageVersions(state(), image.version().nameId()));
     Version version = Version.of(state(), image.version());
     if (ImageProfile.of(state(), image.imageId()).status() == ImageProfile.Status.DEPRECATED) {
       releases.withdraw(version, false);
@@ -167,7 +168,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
   private String createSnapshot(AccountId account, CreateSnapshotRequest request) {
     CopyJobId jobId =
         jobs()
-            .accepted(account, request.token(), request)
+            .findByToken(account, request.token(), request)
             .orElseGet(
                 () ->
                     jobs()
@@ -178,13 +179,14 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   private String deleteImage(AccountId account, CatalogCommand.DeleteImage delete) {
-    Image image = DeletionRules.image(state(), account, delete);
+    Image image = DeletionRules.requireDeletableImage(state(), account, delete);
     new ImageRemoval(context).delete(image, delete.snapshots());
     return image.imageId().value();
   }
 
   private String deleteSnapshot(AccountId account, CatalogCommand.DeleteSnapshot delete) {
-    Snapshot snapshot = DeletionRules.snapshot(state(), account, delete.snapshotId());
+    Snapshot snapshot =
+        DeletionRules.requireDeletableSnapshot(state(), account, delete.snapshotId());
     Optional<TargetCopy> making = state().work().openTargetOf(snapshot.snapshotId());
     if (making.isPresent()) {
       lifecycle().cancel(making.get());

@@ -15,32 +15,32 @@ import io.sealift.coordinator.decision.key.KeyCommands;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImportDecider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.decision.region.KeyRingReplacement;
 import io.sealift.coordinator.decision.region.RegionDecider;
-import io.sealift.coordinator.decision.region.Restoring;
+import io.sealift.coordinator.decision.region.RestoreDecider;
 import io.sealift.coordinator.decision.region.StoreDecider;
-import io.sealift.coordinator.decision.scrub.FaultySources;
-import io.sealift.coordinator.decision.scrub.Repairs;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
+import io.sealift.coordinator.decision.scrub.RepairDecider;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.decision.version.VersionDecider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.rules.ImageUsabilityRules;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.rules.OperationRules;
 import io.sealift.coordinator.rules.QuotaRules;
-import io.sealift.coordinator.rules.UsableImages;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
@@ -49,8 +49,8 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.CopyRequest;
@@ -70,12 +70,16 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
     Optional<ImportAnswer> importAnswer = Optional.empty();
-    Changes.Mark before = changes().mark();
+    Changes.Savepoint before = changes().savepoint();
     try {
       // Checks the key again: a command of a stolen key may have been in flight when a journal
-// loss suspended the key. It could confirm the restore, or create an unsuspended key.
-      if (message.accessKeyId().map(Suspended.AccessKey::key).flatMap(state()::find).isPresent()) {
-        throw new RefusedException(Reason.SUSPENDED_ACCESS_KEY, "");
+      // loss suspended the key. It could confirm the restore, or create an unsuspended key.
+      if (message
+          .accessKeyId()
+          .map(SuspendedRight.AccessKey::key)
+          .flatMap(state()::find)
+          .isPresent()) {
+        throw new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, "");
       }
       if (message.command() instanceof Command.SubmitImport submit) {
         importAnswer = Optional.of(new ImportDecider(context, message.account(), submit).decide());
@@ -83,9 +87,9 @@ record CommandDecider(DecisionContext context) implements Decider {
       } else {
         subject = Optional.of(carryOut(message.account(), message.command()));
       }
-      List<Entity> weakened = changes().weakened(before);
+      List<Entity> weakened = changes().withLostRights(before);
       if (!weakened.isEmpty()) {
-        rights().endLost(lifecycle(), weakened);
+        rights().failUnauthorized(lifecycle(), weakened);
       }
     } catch (RefusedException e) {
       changes().undo(before);
@@ -122,15 +126,17 @@ record CommandDecider(DecisionContext context) implements Decider {
     } else if (command instanceof Command.VerifyImage verify) {
       return verify(account, verify);
     } else if (command instanceof Command.RebuildRegion rebuild) {
-      RegionId region = Rebuilding.allowed(state(), account, rebuild);
+      RegionId region = RebuildScheduler.requireAllowed(state(), account, rebuild);
       return operate(
-          account, region, Rebuilding.begun(rebuild.effect()).withAdopt(rebuild.adopt()));
+          account,
+          region,
+          RebuildScheduler.newRebuild(rebuild.effect()).withAdopt(rebuild.adopt()));
     } else if (command instanceof Command.ConfirmRestore confirm) {
-      String restoredAt = new Restoring(context).confirm(account, confirm);
+      String restoredAt = new RestoreDecider(context).confirm(account, confirm);
       // Applies the replication rules in the same transaction. Otherwise sites would briefly go
-// back to the version that was the latest in the backup.
-      for (NameId nameId : List.copyOf(state().names().withRules())) {
-        var unused = new Replicator(context).advance(nameId);
+      // back to the version that was the latest in the backup.
+      for (ImageNameId nameId : List.copyOf(state().names().withRules())) {
+        var unused = new ReplicationReconciler(context).reconcile(nameId);
       }
       return restoredAt;
     } else if (command instanceof Command.AcceptStore accept) {
@@ -152,9 +158,9 @@ record CommandDecider(DecisionContext context) implements Decider {
     } else if (command instanceof JoinTokenCommand tokens) {
       return new RegionDecider(context).decide(account, tokens);
     } else if (command instanceof HealthCommand.RepairImage repair) {
-      return new Repairs(context).requested(account, repair);
+      return new RepairDecider(context).requested(account, repair);
     } else if (command instanceof HealthCommand.ReportMismatch report) {
-      return new FaultySources(context).reported(account, report);
+      return new FaultySourceDecider(context).reported(account, report);
     } else if (command instanceof NameCommand versions) {
       return new VersionDecider(context, account).decide(versions);
     } else if (command instanceof StackCommand stack) {
@@ -166,7 +172,7 @@ record CommandDecider(DecisionContext context) implements Decider {
   private String control(CopyJob job, Command.ControlJob control) {
     Optional<CopyJobId> again =
         control.action() == Command.Action.RETRY
-            ? new Replicator(context).retry(job, control.region())
+            ? new ReplicationReconciler(context).retry(job, control.region())
             : Optional.empty();
     return again
         .map(CopyJobId::value)
@@ -180,14 +186,17 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<Quota> quota = wanted.bytes().map(bytes -> new Quota(account, region, bytes));
     if (!quota.equals(Quota.of(state(), account, region))) {
       quota.ifPresentOrElse(changes()::put, () -> changes().remove(Quota.key(account, region)));
-      changes().tell(events().quota(state().usage().of(account, region)));
+      changes().emit(events().quota(state().usage().of(account, region)));
     }
     return account.value();
   }
 
-  /** Starts the creation of a key. The key's name is reserved at once, so that two requests cannot get the same one. */
+  /**
+   * Starts the creation of a key. The key's name is reserved at once, so that two requests cannot
+   * get the same one.
+   */
   private String createKey(AccountId account, Command.CreateKey create) {
-    KeyCommands.Wanted wanted = keys().create(account, create);
+    KeyCommands.PlannedChange wanted = keys().create(account, create);
     create
         .name()
         .ifPresent(
@@ -202,7 +211,7 @@ record CommandDecider(DecisionContext context) implements Decider {
   CopyJobId copy(AccountId account, Command.SubmitCopy submit) {
     CopyRequest request = submit.request();
     return jobs()
-        .accepted(account, request.requestToken(), request)
+        .findByToken(account, request.requestToken(), request)
         .orElseGet(() -> jobs().copy(account, plan(account, submit), request).jobId());
   }
 
@@ -275,13 +284,13 @@ record CommandDecider(DecisionContext context) implements Decider {
         .put(
             job.withPriority(FieldRules.priority(limit.priority(), job.priority()))
                 .withMaxBytesPerSecond(rate));
-    changes().direct(job.jobId());
+    changes().sendDirectives(job.jobId());
     return job.jobId().value();
   }
 
   private String verify(AccountId account, Command.VerifyImage verify) {
     Image image = own(account).requireImage(Optional.empty(), verify.imageId().value());
-    UsableImages.requireReadable(state(), image);
+    ImageUsabilityRules.requireReadable(state(), image);
     Operation.Kind wanted =
         new Operation.Verification(image.imageId(), image.snapshots(), Optional.empty());
     return OperationRules.queuedVerification(state(), image)
@@ -289,14 +298,14 @@ record CommandDecider(DecisionContext context) implements Decider {
         .orElseGet(() -> operate(account, image.region(), wanted));
   }
 
-  private String operate(AccountId account, KeyCommands.Wanted wanted) {
+  private String operate(AccountId account, KeyCommands.PlannedChange wanted) {
     return operate(account, wanted.region(), wanted.change());
   }
 
   private String operate(AccountId account, RegionId region, Operation.Kind kind) {
     Operation operation =
         Operation.begun(newJobId(), account, region, kind, now()).withTrace(changes().cause());
-    lifecycle().operate(operation);
+    lifecycle().startOperation(operation);
     return operation.operationId().value();
   }
 }

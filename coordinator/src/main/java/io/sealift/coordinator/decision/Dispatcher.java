@@ -2,12 +2,12 @@ package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.batch.Policy;
-import io.sealift.coordinator.decision.batch.RegionVisits;
+import io.sealift.coordinator.decision.batch.DueRegionQueue;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.decision.lifecycle.HubCopies;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
-import io.sealift.coordinator.decision.region.Restoring;
+import io.sealift.coordinator.decision.lifecycle.HubWaitDecider;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
+import io.sealift.coordinator.decision.region.RestoreDecider;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
@@ -43,10 +43,10 @@ final class Dispatcher implements Decider {
   private static final int SEGMENTS_AT_ONCE = 300;
 
   private final DecisionContext context;
-  private final RegionVisits visits;
+  private final DueRegionQueue visits;
   private int room = SEGMENTS_AT_ONCE;
 
-  Dispatcher(DecisionContext context, RegionVisits visits) {
+  Dispatcher(DecisionContext context, DueRegionQueue visits) {
     this.context = context;
     this.visits = visits;
   }
@@ -61,7 +61,7 @@ final class Dispatcher implements Decider {
     List<Decision> dispatches = new ArrayList<>();
     Set<RegionId> regions = new LinkedHashSet<>(visited);
     for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
-      if (!Restore.holds(state(), id.region())) {
+      if (!Restore.awaitsComparison(state(), id.region())) {
         dispatches.add(admission(TargetCopy.KIND + id));
         // Visits its region in this turn, because a resumed target can start segments at once.
         regions.add(id.region());
@@ -71,12 +71,12 @@ final class Dispatcher implements Decider {
     for (RegionId region : regions) {
       dispatches.add(Decision.repeated("rate of region " + region, () -> followCalendar(region)));
       dispatches.add(Decision.repeated("store of region " + region, () -> compare(region)));
-      if (Restore.holds(state(), region)) {
+      if (Restore.awaitsComparison(state(), region)) {
         continue;
       }
       dispatches.add(
           Decision.repeated(
-              "copies via region " + region, () -> new HubCopies(context).advance(region)));
+              "copies via region " + region, () -> new HubWaitDecider(context).advance(region)));
       dispatches.add(Decision.repeated("segments of region " + region, () -> fillWindow(region)));
       dispatches.add(
           Decision.repeated("images of region " + region, () -> startVerifications(region)));
@@ -100,8 +100,8 @@ final class Dispatcher implements Decider {
 
   private void compare(RegionId region) {
     if (hasAgent(region)) {
-      new Restoring(context).compare(region);
-      new Rebuilding(context).readUnread(region);
+      new RestoreDecider(context).compare(region);
+      new RebuildScheduler(context).retryUnreadSnapshots(region);
     }
   }
 
@@ -117,7 +117,7 @@ final class Dispatcher implements Decider {
   /** Checks the rights again, because the target may have waited for a long time. */
   private void admit(TargetCopy target) {
     rights()
-        .loss(target)
+        .missingRight(target)
         .ifPresentOrElse(
             loss -> lifecycle().fail(target, loss.code(), loss.reason()),
             () -> lifecycle().admit(target));
@@ -147,14 +147,14 @@ final class Dispatcher implements Decider {
     for (;
         room > 0
             && state().segmentQueue().hasRoom(rate, slots + beside)
-            && inWindow(region, beside) < slots * Policy.WINDOW_PER_SLOT;
+            && inWindow(region, beside) < slots * EnginePolicy.WINDOW_PER_SLOT;
         room--) {
       Optional<TargetId> next = state().segmentQueue().next(region, Math.max(1, slots / 2), beside);
       if (next.isEmpty()) {
         return;
       }
 
-      lifecycle().start(next.get(), state().work().pending(next.get()).first());
+      lifecycle().startTask(next.get(), state().work().pending(next.get()).first());
     }
   }
 
@@ -166,14 +166,14 @@ final class Dispatcher implements Decider {
 
   private void deleteGarbage(RegionId region) {
     Set<SnapshotId> waiting = state().garbage().waiting(region);
-    if (waiting.isEmpty() || !hasAgent(region) || !Rebuilding.mayDelete(state(), region)) {
+    if (waiting.isEmpty() || !hasAgent(region) || !RebuildScheduler.mayDelete(state(), region)) {
       return;
     }
     List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
     // A deletion has no job. Its id is derived from its first snapshot.
     CopyJobId id =
         new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
-    lifecycle().start(new TargetId(id, region), new CopyTask.Delete(some));
+    lifecycle().startTask(new TargetId(id, region), new CopyTask.Delete(some));
   }
 
   /**
@@ -203,8 +203,8 @@ final class Dispatcher implements Decider {
     ImageId imageId = image.get().imageId();
     List<SnapshotId> snapshots = image.get().snapshots();
     changes()
-        .ensure(
+        .putIfChanged(
             operation.withKind(new Operation.Verification(imageId, snapshots, Optional.of(now()))));
-    lifecycle().start(id, new CopyTask.Operate());
+    lifecycle().startTask(id, new CopyTask.Operate());
   }
 }

@@ -6,25 +6,25 @@ import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.DueRegionQueue;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.EngineTime;
 import io.sealift.coordinator.decision.batch.JobEvents;
-import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
-import io.sealift.coordinator.decision.batch.RegionVisits;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
 import io.sealift.coordinator.decision.key.KeyRingDecider;
-import io.sealift.coordinator.decision.region.LostState;
+import io.sealift.coordinator.decision.region.JournalLossDetector;
 import io.sealift.coordinator.decision.region.RegionDecider;
 import io.sealift.coordinator.decision.region.StoreDecider;
-import io.sealift.coordinator.decision.scrub.DamagedInTurn;
-import io.sealift.coordinator.decision.scrub.Repairs;
-import io.sealift.coordinator.decision.scrub.Scrubs;
+import io.sealift.coordinator.decision.scrub.DamagedSnapshotCursor;
+import io.sealift.coordinator.decision.scrub.RepairDecider;
+import io.sealift.coordinator.decision.scrub.ScrubScheduler;
 import io.sealift.coordinator.decision.scrub.SnapshotChecks;
-import io.sealift.coordinator.decision.version.NameVisits;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.DueNameQueue;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -34,15 +34,15 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentName;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CancelRequest;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedPosition;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.security.ticket.TextVerifier;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,26 +61,26 @@ import java.util.stream.Stream;
 public final class JobDecider {
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
   private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
-  private final Policy policy;
+  private final EnginePolicy policy;
   private final IdSource ids;
   private final TextVerifier signatures;
   private final AgentRoster roster = new AgentRoster();
   private final TaskLiveness liveness = new TaskLiveness();
-  private final RegionVisits visits = new RegionVisits();
-  private final RateShares shares = new RateShares(roster, visits);
-  private final NameVisits names = new NameVisits();
-  private final AbsenceWatch absences = new AbsenceWatch();
-  private final DamagedInTurn damaged = new DamagedInTurn();
+  private final DueRegionQueue visits = new DueRegionQueue();
+  private final RateLimitRebalancer shares = new RateLimitRebalancer(roster, visits);
+  private final DueNameQueue names = new DueNameQueue();
+  private final RegionAbsenceDetector absences = new RegionAbsenceDetector();
+  private final DamagedSnapshotCursor damaged = new DamagedSnapshotCursor();
   private Instant lastExpiry = Instant.EPOCH;
   private Instant lastRound = Instant.EPOCH;
 
-  public JobDecider(Policy policy, IdSource ids, TextVerifier signatures) {
+  public JobDecider(EnginePolicy policy, IdSource ids, TextVerifier signatures) {
     this.policy = policy;
     this.ids = ids;
     this.signatures = signatures;
   }
 
-  public Policy policy() {
+  public EnginePolicy policy() {
     return policy;
   }
 
@@ -92,17 +92,17 @@ public final class JobDecider {
     return new DecisionContext(changes, policy, roster, liveness, ids, signatures, now);
   }
 
-  public void claimed(Changes changes, Instant now) {
+  public void ownershipClaimed(Changes changes, Instant now) {
     new RegionDecider(context(changes, now)).reconcile();
   }
 
   /**
    * Starts the term of a new owner of the engine, and must be that owner's first decision. See
-   * {@link LostState#startTerm}.
+   * {@link JournalLossDetector#startTerm}.
    */
   public void startTerm(
       Changes changes, JournalPosition marked, String coordinatorId, Instant now) {
-    new LostState(context(changes, now)).startTerm(marked, coordinatorId);
+    new JournalLossDetector(context(changes, now)).startTerm(marked, coordinatorId);
   }
 
   /**
@@ -110,18 +110,18 @@ public final class JobDecider {
    * called before the engine accepts the agent's registration that carries the position.
    */
   public void positionShown(Changes changes, RegionId region, SignedPosition seen, Instant now) {
-    if (new LostState(context(changes, now)).shown(region, seen)) {
+    if (new JournalLossDetector(context(changes, now)).checkPosition(region, seen)) {
       // The detected loss has removed all tasks and paused all rules, so the caches are stale.
-      undone();
+      batchUndone();
     }
   }
 
   public void command(Changes changes, CommandMessage message, Instant now) {
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     new CommandDecider(context(changes, now)).decide(message);
     if (message.command() instanceof RegionCommand) {
       // Rules may cover other regions now.
-      names.forget();
+      names.reset();
     }
     new JobEvents(ids, now).keyRings(changes, before);
   }
@@ -134,7 +134,7 @@ public final class JobDecider {
       Changes changes,
       AccountId account,
       CopyRequest request,
-      RefusedRequest.Sent sent,
+      RefusedRequest.RecordPosition sent,
       Instant now) {
     return new RequestDecider(context(changes, now), account, sent).copy(request);
   }
@@ -147,27 +147,27 @@ public final class JobDecider {
       Changes changes,
       AccountId account,
       CancelRequest request,
-      RefusedRequest.Sent sent,
+      RefusedRequest.RecordPosition sent,
       Instant now) {
     return new RequestDecider(context(changes, now), account, sent).cancel(request);
   }
 
   public void refuse(Changes changes, RefusedRequest request, Instant now) {
-    changes.tell(new JobEvents(ids, now).refused(request));
+    changes.emit(new JobEvents(ids, now).refused(request));
   }
 
-  public void giveUp(Changes changes, CommandMessage message, String reason) {
+  public void failCommand(Changes changes, CommandMessage message, String reason) {
     changes.put(
         new CommandOutcome(
             message.commandId(),
             Optional.empty(),
-            Optional.of(Refusal.of(Reason.INTERNAL, "server", reason)),
+            Optional.of(Refusal.of(RefusalReason.INTERNAL, "server", reason)),
             changes.time()));
   }
 
   /** Decides a report of an agent. Reports about work of another region are ignored. */
   public void report(Changes changes, ReportMessage message, Instant now) {
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     decide(changes, message, now);
     new JobEvents(ids, now).keyRings(changes, before);
   }
@@ -204,7 +204,7 @@ public final class JobDecider {
           .task(attempt.head().taskId())
           .filter(task -> task.hasStalled() && task.phase() == CopyTask.Phase.DISPATCHED)
           .filter(task -> task.dispatch() == attempt.head().dispatch() && attempt.bytesDone() > 0)
-          .ifPresent(task -> changes.put(task.moving()));
+          .ifPresent(task -> changes.put(task.withoutOutage()));
     }
   }
 
@@ -212,9 +212,9 @@ public final class JobDecider {
    * Records that an attempt is alive. Returns false if the task belongs to another region than the
    * report.
    */
-  private boolean heard(Changes changes, TaskHead head) {
+  private boolean heard(Changes changes, TaskHeader head) {
     if (isOfAnotherRegion(changes.state(), head)) {
-      changes.fence();
+      changes.countFenced();
       return false;
     }
     changes
@@ -224,7 +224,7 @@ public final class JobDecider {
     return true;
   }
 
-  private static boolean isOfAnotherRegion(ClusterState state, TaskHead head) {
+  private static boolean isOfAnotherRegion(ClusterState state, TaskHeader head) {
     Stream<RegionId> task = state.task(head.taskId()).map(CopyTask::region).stream();
     Stream<RegionId> operation = state.operation(head.jobId()).map(Operation::region).stream();
     return Stream.concat(task, operation).anyMatch(region -> !region.equals(head.region()));
@@ -251,7 +251,7 @@ public final class JobDecider {
    *
    * @param heardAt the {@link EngineTime} of the registration
    */
-  public void agent(AgentMessage.AgentRegistered agent, Instant heardAt) {
+  public void agentRegistered(AgentMessage.AgentRegistered agent, Instant heardAt) {
     roster.heard(agent, heardAt);
     absences.heard(agent.region(), agent.program(), heardAt);
     visits.add(agent.region());
@@ -262,7 +262,7 @@ public final class JobDecider {
    * registers, as happens after an upgrade of the agent or of this coordinator.
    */
   public void agentJoined(Changes changes, RegionId region, Instant now) {
-    new TaskWaits(context(changes, now)).agentJoined(region);
+    new TaskRetries(context(changes, now)).agentJoined(region);
   }
 
   public void agentLeft(AgentName agent) {
@@ -278,10 +278,10 @@ public final class JobDecider {
    * Resets the data that is kept outside the state. Must be called after a whole batch of decisions
    * was undone.
    */
-  public void undone() {
-    liveness.followAnew();
+  public void batchUndone() {
+    liveness.resetTracking();
     shares.forget();
-    names.forget();
+    names.reset();
   }
 
   public boolean hasDueRegions() {
@@ -294,7 +294,7 @@ public final class JobDecider {
    * @param isSkipped whether the decision with this subject is left out
    */
   public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
-    TaskClock clock = new TaskClock(context(changes, now));
+    TimeoutDecider clock = new TimeoutDecider(context(changes, now));
     if (lastRound.plus(ROUND_INTERVAL).isBefore(changes.time())) {
       lastRound = changes.time();
       roster.regions(changes.time()).forEach(visits::add);
@@ -306,7 +306,7 @@ public final class JobDecider {
         lastExpiry = changes.time();
       }
       due.addAll(clock.expiries(isSkipped));
-      due.add(Decision.repeated("absent regions", () -> absences.look(changes, roster, now)));
+      due.add(Decision.repeated("absent regions", () -> absences.check(changes, roster, now)));
     }
     due.addAll(new Dispatcher(context(changes, now), visits).dispatches(regions));
     due.addAll(shares.decisions(changes, regions));
@@ -315,17 +315,20 @@ public final class JobDecider {
           Decision.repeated(
               "scrub and repairs of region " + region, () -> maintain(changes, region, now)));
     }
-    for (NameId nameId : names.next(changes.state(), changes.time())) {
+    for (ImageNameId nameId : names.next(changes.state(), changes.time())) {
       due.add(Decision.repeated(NameRecord.KIND + nameId, () -> replicate(changes, nameId, now)));
     }
     due.removeIf(decision -> isSkipped.test(decision.subject()));
     return due;
   }
 
-  private void replicate(Changes changes, NameId nameId, Instant now) {
+  private void replicate(Changes changes, ImageNameId nameId, Instant now) {
 
-    names.visitAt(
-        nameId, new Replicator(context(changes, now)).advance(nameId).map(changes.time()::plus));
+    names.scheduleAt(
+        nameId,
+        new ReplicationReconciler(context(changes, now))
+            .reconcile(nameId)
+            .map(changes.time()::plus));
   }
 
   private void maintain(Changes changes, RegionId region, Instant now) {
@@ -334,8 +337,8 @@ public final class JobDecider {
     }
     changes.remove(RegionAbsence.KIND + region);
     if (SnapshotChecks.mayRun(changes.state(), region)) {
-      new Scrubs(context(changes, now)).advance(region);
-      new Repairs(context(changes, now)).startDue(damaged.next(changes.state(), region));
+      new ScrubScheduler(context(changes, now)).advance(region);
+      new RepairDecider(context(changes, now)).startDue(damaged.next(changes.state(), region));
     }
   }
 }

@@ -1,22 +1,22 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.batch.Policy;
-import io.sealift.coordinator.decision.key.KeyReports;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.key.KeyReportDecider;
 import io.sealift.coordinator.decision.lifecycle.CommitBatch;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
-import io.sealift.coordinator.decision.region.LostState;
-import io.sealift.coordinator.decision.region.RebuildReports;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
+import io.sealift.coordinator.decision.region.JournalLossDetector;
+import io.sealift.coordinator.decision.region.RebuildReportDecider;
 import io.sealift.coordinator.decision.region.RevocationProofs;
-import io.sealift.coordinator.decision.scrub.FaultySources;
+import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
 import io.sealift.coordinator.decision.scrub.SnapshotChecks;
-import io.sealift.coordinator.rules.OlderVersions;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.QuotaRules;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.CopyTask.Segment;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
@@ -61,11 +61,11 @@ record ReportDecider(DecisionContext context) implements Decider {
       keyChanged(changed);
 
     } else if (message instanceof ReportMessage.ManifestPage page) {
-      new RebuildReports(context).page(page, operation(page));
+      new RebuildReportDecider(context).page(page, operation(page));
     } else if (message instanceof ReportMessage.ManifestsRead read) {
-      new RebuildReports(context).read(read, operation(read));
+      new RebuildReportDecider(context).read(read, operation(read));
     } else if (message instanceof ReportMessage.NumberSeen seen) {
-      new LostState(context).numberSeen(seen);
+      new JournalLossDetector(context).numberSeen(seen);
     } else if (message instanceof ReportMessage.RevocationsSeen seen) {
       new RevocationProofs(context, seen.region()).shown(seen.revocations());
     } else if (message instanceof ReportMessage.StoreInventory inventory) {
@@ -75,8 +75,8 @@ record ReportDecider(DecisionContext context) implements Decider {
     }
   }
 
-  private TaskWaits waits() {
-    return new TaskWaits(context);
+  private TaskRetries waits() {
+    return new TaskRetries(context);
   }
 
   private SnapshotChecks checks() {
@@ -101,10 +101,10 @@ record ReportDecider(DecisionContext context) implements Decider {
             && target.get().state() instanceof TargetState.Preflight
             && target.get().snapshots().equals(named);
     if (!counts) {
-      changes().fence();
+      changes().countFenced();
       return;
     }
-    OlderVersions olderVersions = new OlderVersions(state());
+    DeltaBaseSelector olderVersions = new DeltaBaseSelector(state());
     for (int disk = 0; disk < named.size(); disk++) {
       Snapshot snapshot = state().snapshot(named.get(disk)).orElseThrow();
       Optional<SnapshotId> base =
@@ -128,7 +128,7 @@ record ReportDecider(DecisionContext context) implements Decider {
             && isWanted(target.get(), ref);
     boolean first = state().find(SealedSegment.key(ref.snapshotId(), ref.segment())).isEmpty();
     if (!known || !first) {
-      changes().fence();
+      changes().countFenced();
       return;
     }
     Optional<String> excess = excess(target.get(), report.receipt().storedBytes());
@@ -155,10 +155,12 @@ record ReportDecider(DecisionContext context) implements Decider {
    */
   private Optional<String> excess(TargetCopy target, long bytes) {
     Optional<String> excess = QuotaRules.excess(state(), target.account(), target.region(), bytes);
-if (excess.isEmpty() || state().job(target.jobId()).orElseThrow().kind() == JobKind.REPAIR || Restore.holds(state(), target.region())) {
-return Optional.empty();
-}
-return excess;
+    if (excess.isEmpty()
+        || state().job(target.jobId()).orElseThrow().kind() == JobKind.REPAIR
+        || Restore.awaitsComparison(state(), target.region())) {
+      return Optional.empty();
+    }
+    return excess;
   }
 
   /** After a blocked task has succeeded, all blocked tasks of the target may run again. */
@@ -195,7 +197,7 @@ return excess;
             && target.get().state() instanceof TargetState.Committing
             && CommitBatch.of(state(), target.get()).equals(named);
     if (!counts) {
-      changes().fence();
+      changes().countFenced();
       return;
     }
     if (!lifecycle().committed(target.get(), report.snapshots())) {
@@ -217,7 +219,7 @@ return excess;
     }
     for (SnapshotId id : report.snapshots()) {
       state()
-          .find(Garbage.class, Garbage.key(id))
+          .find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id))
           .filter(garbage -> garbage.region().equals(report.head().region()))
           .ifPresent(garbage -> changes().remove(garbage.key()));
     }
@@ -231,13 +233,13 @@ return excess;
 
   private void keyChanged(ReportMessage.KeyChanged report) {
 
-    new KeyReports(context).keyChanged(report, operation(report));
+    new KeyReportDecider(context).keyChanged(report, operation(report));
     task(report).ifPresent(task -> changes().remove(task.key()));
   }
 
   /** Marks snapshots for deletion that have no manifest and are unknown to the journal. */
   private void inventory(ReportMessage.StoreInventory inventory) {
-    if (!Rebuilding.mayDeleteUnknown(state(), inventory.region())) {
+    if (!RebuildScheduler.mayDeleteUnknown(state(), inventory.region())) {
       return;
     }
     int known = state().garbage().count(inventory.region());
@@ -246,9 +248,10 @@ return excess;
     int room = ReportMessage.StoreInventory.MAX_SNAPSHOTS - known;
     for (SnapshotId id : inventory.uncommitted()) {
       Optional<Snapshot> snapshot = state().snapshot(id);
-      boolean unwanted = snapshot.isEmpty() && state().find(Garbage.key(id)).isEmpty();
+      boolean unwanted =
+          snapshot.isEmpty() && state().find(PendingSnapshotDeletion.key(id)).isEmpty();
       if (unwanted && room-- > 0) {
-        changes().put(new Garbage(inventory.region(), id, true));
+        changes().put(new PendingSnapshotDeletion(inventory.region(), id, true));
       }
     }
   }
@@ -256,7 +259,7 @@ return excess;
   private void failed(ReportMessage.AttemptFailed report) {
     Optional<CopyTask> found = task(report).filter(t -> t.phase() == CopyTask.Phase.DISPATCHED);
     if (found.isEmpty() || found.get().dispatch() != report.head().dispatch()) {
-      changes().fence();
+      changes().countFenced();
       return;
     }
     CopyTask task = found.get();
@@ -273,10 +276,10 @@ return excess;
       // Paused and cancelled targets have no tasks. The agent has followed an old directive, which
       // a resume or retry has replaced.
       changes().put(task.parked(engineTime().plus(Backoff.TASK.after(1))));
-      changes().direct(task.jobId());
+      changes().sendDirectives(task.jobId());
       return;
     }
-    if (code == FailureCode.NEEDS_UPGRADE && new FaultySources(context).passOver(task)) {
+    if (code == FailureCode.NEEDS_UPGRADE && new FaultySourceDecider(context).tryNextSource(task)) {
       return;
     }
     attemptFailed(task, code, report.reason().by(report.region()));
@@ -292,7 +295,7 @@ return excess;
       return;
     }
     CopyTask failed = task.afterFailure(liveness().bytesDone(task.taskId()));
-    boolean again = code.retryable() && failed.failures() < Policy.ATTEMPTS_PER_TASK;
+    boolean again = code.retryable() && failed.failures() < EnginePolicy.ATTEMPTS_PER_TASK;
     if (task.work() instanceof CopyTask.Delete) {
       waits().tryLater(failed);
       return;
@@ -320,10 +323,10 @@ return excess;
     TargetCopy counted = target.get().withFailedAttempt();
     changes().put(counted);
     // Tries another source after repeated corrupt transfers, because a faulty source looks like a
-// faulty network. If there is no other source, the copy waits.
+    // faulty network. If there is no other source, the copy waits.
     if (code == FailureCode.TRANSFER_CORRUPT
         && task.dispatch() >= CORRUPT_TRIES
-        && new FaultySources(context).leave(counted, task)) {
+        && new FaultySourceDecider(context).reportAndFailOver(counted, task)) {
       return;
     }
     if (code.isServiceOutage() || (code.isOutage() && !counted.imported())) {
@@ -333,7 +336,7 @@ return excess;
     } else if (again) {
       waits().tryLater(failed);
     } else if (code.mayBeDamage()) {
-      new FaultySources(context).failed(counted, task, code, reason);
+      new FaultySourceDecider(context).failed(counted, task, code, reason);
     } else {
       lifecycle().fail(counted, code, reason);
     }
@@ -346,7 +349,7 @@ return excess;
     }
     state()
         .operation(failed.jobId())
-        .ifPresent(operation -> new KeyReports(context).failed(operation, reason));
+        .ifPresent(operation -> new KeyReportDecider(context).failed(operation, reason));
     changes().remove(failed.key());
   }
 }

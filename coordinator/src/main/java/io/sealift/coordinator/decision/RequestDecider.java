@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  *
  * @param sender the account that has signed the record
  */
-record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.Sent sent)
+record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.RecordPosition sent)
     implements Decider {
   private static final Map<String, Object> REPEATED = Map.of("repeated", true);
 
@@ -40,8 +40,8 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
   }
 
   private CopyJob submit(CopyRequest request) {
-    Changes.Mark before = changes().mark();
-    boolean isRepeated = jobs().accepted(sender, request.requestToken(), request).isPresent();
+    Changes.Savepoint before = changes().savepoint();
+    boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
     CopyJobId id = new CommandDecider(context).copy(sender, new Command.SubmitCopy(request));
     CopyJob job = state().job(id).orElseThrow();
     if (isRepeated) {
@@ -51,16 +51,19 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
     return job;
   }
 
-  /** Emits the job's acceptance and results again for a repeated request, because the sender may have missed all earlier events. */
+  /**
+   * Emits the job's acceptance and results again for a repeated request, because the sender may
+   * have missed all earlier events.
+   */
   private void repeat(CopyJob job) {
-    changes().tell(events().accepted(job, job.digest(state())).with(REPEATED));
+    changes().emit(events().accepted(job, job.digest(state())).with(REPEATED));
     for (TargetCopy target : state().targets(job)) {
       if (target.state().isEnd()) {
-        changes().tell(events().target(state(), target, target.bytesTotal()).with(REPEATED));
+        changes().emit(events().target(state(), target, target.bytesTotal()).with(REPEATED));
       }
     }
     if (job.state() != JobState.RUNNING) {
-      changes().tell(events().ended(job, job.digest(state())).with(REPEATED));
+      changes().emit(events().ended(job, job.digest(state())).with(REPEATED));
     }
   }
 
@@ -75,18 +78,18 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
             new AccountResources(state(), owner).requireJob(id.value()),
             new Command.ControlJob(id, request.region(), Command.Action.CANCEL));
     CopyJob job = state().job(id).orElseThrow();
-    changes().tell(events().cancelAccepted(sender, request, job).with(sent.data()));
+    changes().emit(events().cancelAccepted(sender, request, job).with(sent.data()));
     return job;
   }
 
   private RequestVerdict orRefuse(Optional<RequestToken> token, Supplier<CopyJob> decision) {
-    Changes.Mark before = changes().mark();
+    Changes.Savepoint before = changes().savepoint();
     try {
       return new RequestVerdict.Accepted(decision.get());
     } catch (RefusedException e) {
       changes().undo(before);
       changes()
-          .tell(
+          .emit(
               events().refused(new RefusedRequest(sent, Optional.of(sender), token, e.refusal())));
       return new RequestVerdict.Refused(e.refusal());
     }

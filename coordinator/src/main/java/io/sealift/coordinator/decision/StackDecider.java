@@ -3,12 +3,12 @@ package io.sealift.coordinator.decision;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.command.StackCommand;
-import io.sealift.coordinator.command.StackCommand.Kept;
+import io.sealift.coordinator.command.StackCommand.KeptImages;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
@@ -43,7 +43,8 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   private String create(AccountId account, StackRequest request) {
-    Optional<CopyJobId> before = jobs().accepted(account, request.copy().requestToken(), request);
+    Optional<CopyJobId> before =
+        jobs().findByToken(account, request.copy().requestToken(), request);
     if (before.isPresent()) {
       return StackRules.idOf(before.get());
     }
@@ -106,10 +107,11 @@ record StackDecider(DecisionContext context) implements Decider {
       return stack.stackId();
     }
     List<TargetCopy> targets = targets(stack);
-    List<ImageId> finished = delete.images() == Kept.ALL ? List.of() : finished(account, targets);
+    List<ImageId> finished =
+        delete.images() == KeptImages.ALL ? List.of() : finished(account, targets);
     targets.forEach(target -> HoldRules.requireCancellable(state(), target));
     end(targets);
-    finished.forEach(lifecycle()::forget);
+    finished.forEach(lifecycle()::removeImage);
     changes().put(stack.deleted(engineTime()));
     return stack.stackId();
   }
@@ -146,21 +148,21 @@ record StackDecider(DecisionContext context) implements Decider {
     }
     String id = image.get().imageId().value();
     CatalogCommand.DeleteImage deletion =
-        new CatalogCommand.DeleteImage(Optional.empty(), id, CatalogCommand.Retention.KEEP);
-    return Optional.of(DeletionRules.image(state(), account, deletion).imageId());
+        new CatalogCommand.DeleteImage(Optional.empty(), id, CatalogCommand.SnapshotRetention.KEEP);
+    return Optional.of(DeletionRules.requireDeletableImage(state(), account, deletion).imageId());
   }
 
   /**
-   * Returns one decision for each stack that needs one, up to {@link Policy#STACKS_AT_ONCE}. It
-   * cancels copies that exceed the timeout, rolls back after a failed copy, and removes the stack
-   * some time after it was deleted.
+   * Returns one decision for each stack that needs one, up to {@link EnginePolicy#STACKS_AT_ONCE}.
+   * It cancels copies that exceed the timeout, rolls back after a failed copy, and removes the
+   * stack some time after it was deleted.
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
     return Stream.concat(
             state().stacks().dueBefore(engineTime()),
-            state().stacks().deletedBefore(engineTime().minus(Policy.STACK_RETENTION)))
+            state().stacks().deletedBefore(engineTime().minus(EnginePolicy.STACK_RETENTION)))
         .filter(stack -> !isSkipped.test(stack.key()) && !isHeld(stack))
-        .limit(Policy.STACKS_AT_ONCE)
+        .limit(EnginePolicy.STACKS_AT_ONCE)
         .map(stack -> Decision.repeated(stack.key(), () -> expire(stack)))
         .toList();
   }
@@ -172,7 +174,7 @@ record StackDecider(DecisionContext context) implements Decider {
   private boolean isHeld(Stack stack) {
     return state().job(stack.jobId()).stream()
         .flatMap(job -> job.targets().stream())
-        .anyMatch(region -> Restore.holds(state(), region));
+        .anyMatch(region -> Restore.awaitsComparison(state(), region));
   }
 
   private void expire(Stack stack) {
@@ -195,7 +197,7 @@ record StackDecider(DecisionContext context) implements Decider {
   private void rollBack(Stack stack) {
     end(targets(stack));
     for (TargetCopy target : targets(stack)) {
-      removable(stack, target).ifPresent(lifecycle()::forget);
+      removable(stack, target).ifPresent(lifecycle()::removeImage);
     }
     changes().put(stack.rolledBack());
   }

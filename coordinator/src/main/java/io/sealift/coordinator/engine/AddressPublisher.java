@@ -2,7 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.model.AgentName;
 import io.sealift.net.kafka.RecordHandler;
-import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
@@ -27,14 +27,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so only
- * changes are sent, within each region's budget. It reads the directives to learn what earlier
+ * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so
+ * only changes are sent, within each region's budget. It reads the directives to learn what earlier
  * owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
  */
 final class AddressPublisher implements RecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressPublisher.class);
 
-  /** The interval between two steps. It is short, because a new agent cannot fetch blocks until its address is known. */
+  /**
+   * The interval between two steps. It is short, because a new agent cannot fetch blocks until its
+   * address is known.
+   */
   static final Duration STEP = Duration.ofMillis(100);
 
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
@@ -48,11 +51,11 @@ final class AddressPublisher implements RecordHandler {
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.lenient(DirectiveMessage.class);
   private final Map<AgentName, AgentAddress> published = new ConcurrentHashMap<>();
-  private final SiteBudget budget = SiteBudget.ofChanges();
+  private final SiteTokenBucket budget = SiteTokenBucket.ofChanges();
   private final Sender sender;
 
   // The agents that were seen alive since listensSince. Another agent may be alive, too, because
-// its registration may not have been read yet.
+  // its registration may not have been read yet.
   private final Set<AgentName> seen = new HashSet<>();
   private Optional<Instant> listensSince = Optional.empty();
   private volatile boolean hasCaughtUp;
@@ -145,7 +148,10 @@ final class AddressPublisher implements RecordHandler {
     }
   }
 
-  /** Strips a registration down to the fields that other agents need. The store's size is reduced to a flag that says whether the agent can read its store. */
+  /**
+   * Strips a registration down to the fields that other agents need. The store's size is reduced to
+   * a flag that says whether the agent can read its store.
+   */
   private static AgentRegistered address(AgentRegistered agent) {
     return new AgentRegistered(
         agent.agentId(),

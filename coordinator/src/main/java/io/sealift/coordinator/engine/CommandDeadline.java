@@ -19,28 +19,28 @@ final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
   private static final Duration FRESH = Duration.ofSeconds(10);
 
-  private record Told(long millis, long atNanos) {
+  private record BrokerTime(long millis, long atNanos) {
     Duration age() {
       return Duration.ofNanos(System.nanoTime() - atNanos);
     }
   }
 
-  private volatile @Nullable Told told;
+  private volatile @Nullable BrokerTime told;
 
   /** Updates the broker's time from a record that it has just dated. */
-  void told(RecordMetadata at) {
-    told = new Told(at.timestamp(), System.nanoTime());
+  void updateBrokerTime(RecordMetadata at) {
+    told = new BrokerTime(at.timestamp(), System.nanoTime());
   }
 
   /** Whether the broker's time is recent enough for {@link #put}. */
   boolean isKnown() {
-    @Nullable Told last = told;
+    @Nullable BrokerTime last = told;
     return last != null && last.age().compareTo(FRESH) < 0;
   }
 
   /** Adds a deadline to a command's headers, this long from now. */
   void put(Headers headers, Duration time) {
-    @Nullable Told last = told;
+    @Nullable BrokerTime last = told;
     if (last == null) {
       throw new IllegalStateException("the broker's time is not known");
     }

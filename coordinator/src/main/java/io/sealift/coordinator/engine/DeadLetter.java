@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.net.kafka.Topics;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.signature.Hashes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ final class DeadLetter {
 
   static ProducerRecord<String, byte[]> of(ConsumerRecord<String, byte[]> record, String reason) {
     Map<String, Object> ours = new LinkedHashMap<>();
-    ours.put("sealift-reason", ForeignText.of(reason));
+    ours.put("sealift-reason", TextSanitizer.of(reason));
     ours.put("sealift-topic", record.topic());
     ours.put("sealift-partition", record.partition());
     ours.put("sealift-offset", record.offset());

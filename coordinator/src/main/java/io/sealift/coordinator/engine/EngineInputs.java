@@ -11,8 +11,8 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.RecordAge;
-import io.sealift.net.kafka.RegionCodec;
-import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.RegionMessageDecoder;
+import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
@@ -53,16 +53,18 @@ final class EngineInputs {
   private static final Set<FailureCode> HANDED_BACK =
       Set.of(FailureCode.AGENT_STOPPING, FailureCode.PAUSED, FailureCode.CANCELLED);
 
-  private final RegionCodec<ReportMessage> reports = RegionCodec.of(ReportMessage.class);
-  private final RegionCodec<AgentMessage> agents = RegionCodec.of(AgentMessage.class);
-  private final SiteBudget records = SiteBudget.ofRecords();
-  private final SiteBudget faults = SiteBudget.ofFaults();
-  private final SiteBudget unasked = SiteBudget.ofChanges();
+  private final RegionMessageDecoder<ReportMessage> reports =
+      RegionMessageDecoder.of(ReportMessage.class);
+  private final RegionMessageDecoder<AgentMessage> agents =
+      RegionMessageDecoder.of(AgentMessage.class);
+  private final SiteTokenBucket records = SiteTokenBucket.ofRecords();
+  private final SiteTokenBucket faults = SiteTokenBucket.ofFaults();
+  private final SiteTokenBucket unasked = SiteTokenBucket.ofChanges();
   private final JsonMessageCodec<CommandMessage> commands =
       JsonMessageCodec.whole(CommandMessage.class);
 
   private final JobDecider decider;
-  private final CopyRequests requests;
+  private final CopyRequestReader requests;
 
   private final RecordAge age;
   private final EngineMetrics metrics;
@@ -81,7 +83,7 @@ final class EngineInputs {
       InstantSource clock,
       EngineMetrics metrics) {
     this.decider = decider;
-    this.requests = new CopyRequests(decider, authenticator, audits);
+    this.requests = new CopyRequestReader(decider, authenticator, audits);
     this.brokerTime = clock;
     this.age = new RecordAge(clock);
     this.metrics = metrics;
@@ -151,7 +153,7 @@ final class EngineInputs {
     try {
       decider.command(changes, command(record), now);
     } catch (MessageFormatException e) {
-      NewerMessages.refuseCommand(record.value(), e, changes);
+      NewerReleaseInputs.refuseCommand(record.value(), e, changes);
     }
   }
 
@@ -195,7 +197,7 @@ final class EngineInputs {
       requests.giveUp(record, changes, reason, now);
     } else if (record.topic().equals(Topics.COMMANDS)) {
       try {
-        decider.giveUp(changes, command(record), reason);
+        decider.failCommand(changes, command(record), reason);
       } catch (MessageFormatException e) {
         throw new IllegalStateException("a command was read before, and cannot be read now", e);
       }
@@ -227,7 +229,7 @@ final class EngineInputs {
         .isPresent()) {
       return;
     }
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     try {
       fromSite(record, changes, now);
     } catch (MessageFormatException | RuntimeException e) {
@@ -248,7 +250,7 @@ final class EngineInputs {
         report(reports.decode(record), changes, now);
       }
     } catch (MessageFormatException e) {
-      NewerMessages.asFailure(record, e).ifPresent(failed -> report(failed, changes, now));
+      NewerReleaseInputs.asFailure(record, e).ifPresent(failed -> report(failed, changes, now));
     }
   }
 
@@ -278,7 +280,7 @@ final class EngineInputs {
   private void agent(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
       throws MessageFormatException {
     if (record.value() == null) {
-      decider.agentLeft(RegionCodec.agent(record));
+      decider.agentLeft(RegionMessageDecoder.agent(record));
       return;
     }
     Duration recordAge = age.of(record);
@@ -307,7 +309,7 @@ final class EngineInputs {
       if (!decider.roster().has(registered.name(), changes.time())) {
         unasked(registered, changes, () -> decider.agentJoined(changes, registered.region(), now));
       }
-      decider.agent(registered, changes.time().minus(recordAge));
+      decider.agentRegistered(registered, changes.time().minus(recordAge));
     }
   }
 
@@ -316,7 +318,7 @@ final class EngineInputs {
    * bytes that the decision writes to the journal.
    */
   private void unasked(RegionMessage message, Changes changes, Runnable decision) {
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     if (pays(message, 0, changes)) {
       decision.run();
       long bytes =

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.Changes.TargetMove;
+import io.sealift.coordinator.decision.batch.Changes.TargetTransition;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.runtime.telemetry.MetricNames;
@@ -34,7 +34,7 @@ final class EngineMetrics {
     journalRecords.increment(changes.records().size());
     fencedResults.increment(changes.fencedResults());
     redispatches.increment(changes.redispatchedTasks());
-    changes.targetMoves().forEach(this::moved);
+    changes.targetTransitions().forEach(this::moved);
     for (JobEventMessage event : changes.events()) {
       if (event.type().equals(JobEventMessage.DAMAGE)) {
         meters
@@ -49,7 +49,7 @@ final class EngineMetrics {
     setAside.increment();
   }
 
-  private void moved(TargetMove move) {
+  private void moved(TargetTransition move) {
     TargetState from = move.before().state();
     TargetState to = move.after().state();
     String region = move.after().region().value();

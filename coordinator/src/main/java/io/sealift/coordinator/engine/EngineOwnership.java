@@ -4,7 +4,7 @@ import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
 import io.sealift.coordinator.decision.batch.EngineTime;
-import io.sealift.coordinator.engine.JobJournal.Claimed;
+import io.sealift.coordinator.engine.JobJournal.ClaimResult;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.TargetCopy;
@@ -48,13 +48,13 @@ final class EngineOwnership implements AutoCloseable {
   private final JobJournal journal;
   private final JobDecider decider;
   private final EngineInputs inputs;
-  private final EffectMessages effects;
+  private final OutboxMessageFactory effects;
   private final EngineMetrics metrics;
   private final Clock clock;
   private final Map<TopicPartition, OffsetAndMetadata> decided = new HashMap<>();
   private final Map<String, Long> resting = new HashMap<>();
   private final Queue<CopyJobId> undirected = new ArrayDeque<>();
-  private @Nullable Claimed claimed;
+  private @Nullable ClaimResult claimed;
   private @Nullable EngineTime time;
   private long advancedAtNanos;
   private long offsetsAtNanos = System.nanoTime();
@@ -63,7 +63,7 @@ final class EngineOwnership implements AutoCloseable {
       JobJournal journal,
       JobDecider decider,
       EngineInputs inputs,
-      EffectMessages effects,
+      OutboxMessageFactory effects,
       EngineMetrics metrics,
       Clock clock) {
     this.journal = journal;
@@ -77,7 +77,7 @@ final class EngineOwnership implements AutoCloseable {
 
   /** Takes over the journal. The next steps send the current directives to all agents. */
   Generation claim(String coordinatorId) throws JournalLostException {
-    Claimed taken = journal.claim(coordinatorId);
+    ClaimResult taken = journal.claim(coordinatorId);
     claimed = taken;
     taken.lock().lock();
     try {
@@ -85,7 +85,7 @@ final class EngineOwnership implements AutoCloseable {
       direct(
           changes -> {
             decider.startTerm(changes, taken.marked(), coordinatorId, clock.instant());
-            decider.claimed(changes, clock.instant());
+            decider.ownershipClaimed(changes, clock.instant());
             effects.atClaim(changes);
             effects.afterLoss(changes);
           });
@@ -102,7 +102,7 @@ final class EngineOwnership implements AutoCloseable {
 
   /** Does work on the state. If the journal does not store its changes, they are undone. */
   private boolean change(boolean hears, Work work) throws JournalLostException {
-    Claimed held = Objects.requireNonNull(claimed);
+    ClaimResult held = Objects.requireNonNull(claimed);
     held.lock().lock();
     try {
       Instant now = Objects.requireNonNull(time).at(System.nanoTime(), hears);
@@ -110,7 +110,7 @@ final class EngineOwnership implements AutoCloseable {
       try {
         return work.on(changes);
       } finally {
-        changes.undo(Changes.Mark.START);
+        changes.undo(Changes.Savepoint.START);
       }
     } finally {
       held.lock().unlock();
@@ -182,7 +182,7 @@ final class EngineOwnership implements AutoCloseable {
         changes -> {
           Instant now = clock.instant();
           if (hears) {
-            changes.ensure(ClockReading.next(changes.state(), changes.time(), now));
+            changes.putIfChanged(ClockReading.next(changes.state(), changes.time(), now));
           }
           return decide(records, due, new Batch(changes, now, start));
         });
@@ -192,7 +192,7 @@ final class EngineOwnership implements AutoCloseable {
       throws JournalLostException {
     Changes changes = batch.changes();
     List<CopyJobId> directed = undirected.stream().limit(MOST_DIRECTED).toList();
-    directed.forEach(changes::direct);
+    directed.forEach(changes::sendDirectives);
     for (ConsumerRecord<String, byte[]> record : records) {
       decide(inputs.decision(record, changes, batch.now()), changes);
       read(record);
@@ -270,9 +270,9 @@ final class EngineOwnership implements AutoCloseable {
   }
 
   private void undo(Changes changes) {
-    changes.undo(Changes.Mark.START);
+    changes.undo(Changes.Savepoint.START);
     inputs.undo();
-    decider.undone();
+    decider.batchUndone();
   }
 
   /**
@@ -281,7 +281,7 @@ final class EngineOwnership implements AutoCloseable {
   // Catches any exception, because the next owner of the engine would run into the same defect.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void decide(Decision decision, Changes changes) {
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     try {
       decision.work().run();
     } catch (RuntimeException | StackOverflowError defect) {
@@ -295,7 +295,7 @@ final class EngineOwnership implements AutoCloseable {
     tell(decision, cause, "cannot be decided, set aside");
     metrics.setAside();
     resting.put(decision.subject(), System.nanoTime());
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     try {
       decision
           .otherwise()
@@ -318,7 +318,7 @@ final class EngineOwnership implements AutoCloseable {
       return false;
     }
     effects.afterLoss(changes);
-    if (changes.records().keySet().stream().anyMatch(JournalRevision::counts)) {
+    if (changes.records().keySet().stream().anyMatch(JournalRevision::affectsViews)) {
       changes.put(JournalRevision.of(changes.state()).next());
     }
     journal.append(changes.records(), outbox(batch));

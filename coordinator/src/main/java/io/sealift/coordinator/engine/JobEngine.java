@@ -5,7 +5,7 @@ import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.Generation;
-import io.sealift.net.kafka.ClientClock;
+import io.sealift.net.kafka.ConsumerClockGuard;
 import io.sealift.net.kafka.FetchMonitor;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
@@ -58,12 +58,12 @@ public final class JobEngine implements AutoCloseable {
   private final Supplier<JobDecider> deciders;
   private final List<Region> knownRegions;
   private final RequestAuthenticator authenticator;
-  private final EffectMessages effects;
+  private final OutboxMessageFactory effects;
   private final Clock clock;
   private final EngineMetrics metrics;
   private final FetchMonitor fetches = new FetchMonitor();
   private final JournalFollower followed;
-  private final JournalMark mark;
+  private final JournalHighWaterMark mark;
   private final KafkaHealth health;
   private final CoordinatorAudit audits;
   private final Queue<String> recreated = new ConcurrentLinkedQueue<>();
@@ -79,7 +79,7 @@ public final class JobEngine implements AutoCloseable {
       Member member,
       Supplier<JobDecider> deciders,
       RequestAuthenticator authenticator,
-      EffectMessages effects,
+      OutboxMessageFactory effects,
       EngineEnvironment environment) {
     this.settings = settings;
     this.member = member;
@@ -116,7 +116,7 @@ public final class JobEngine implements AutoCloseable {
       Clock clock,
       MeterRegistry meters,
       JournalFollower journal,
-      JournalMark mark,
+      JournalHighWaterMark mark,
       KafkaHealth health,
       CoordinatorAudit audits) {}
 
@@ -126,7 +126,7 @@ public final class JobEngine implements AutoCloseable {
       Member member,
       Supplier<JobDecider> deciders,
       RequestAuthenticator authenticator,
-      EffectMessages effects,
+      OutboxMessageFactory effects,
       EngineEnvironment environment) {
     JobEngine engine =
         new JobEngine(settings, member, deciders, authenticator, effects, environment);
@@ -148,7 +148,7 @@ public final class JobEngine implements AutoCloseable {
   }
 
   /** Returns a message if this coordinator owns the engine and a single step has taken too long. */
-  public Optional<String> standstill() {
+  public Optional<String> stallReason() {
     long seconds = Duration.ofNanos(System.nanoTime() - turnedAtNanos).toSeconds();
     return owner && seconds > KafkaCommandSender.TIMEOUT.toSeconds()
         ? Optional.of("the engine has decided nothing for %d s".formatted(seconds))
@@ -176,9 +176,9 @@ public final class JobEngine implements AutoCloseable {
     while (!isClosing() && failure == null) {
       try (KafkaConsumer<String, byte[]> consumer =
               new KafkaConsumer<>(topics().consumer(settings, member));
-          ClientClock waits = new ClientClock(consumer::wakeup)) {
+          ConsumerClockGuard waits = new ConsumerClockGuard(consumer::wakeup)) {
         polling = consumer;
-        new Session(consumer, waits).run();
+        new ConsumerSession(consumer, waits).run();
       } catch (FencedInstanceIdException e) {
         fail(
             "coordinator.id: another coordinator runs as %s; give each coordinator its own id"
@@ -251,9 +251,9 @@ public final class JobEngine implements AutoCloseable {
    * One membership in the consumer group, from joining until it closes or loses it. Confined to the
    * engine's thread.
    */
-  private final class Session implements ConsumerRebalanceListener {
+  private final class ConsumerSession implements ConsumerRebalanceListener {
     private final KafkaConsumer<String, byte[]> consumer;
-    private final ClientClock waits;
+    private final ConsumerClockGuard waits;
     private @Nullable EngineOwnership ownership;
     private boolean assigned;
     private long regionChanges = -1;
@@ -262,7 +262,7 @@ public final class JobEngine implements AutoCloseable {
     private long claimedAtNanos;
     private long polledAtNanos = System.nanoTime();
 
-    Session(KafkaConsumer<String, byte[]> consumer, ClientClock waits) {
+    ConsumerSession(KafkaConsumer<String, byte[]> consumer, ConsumerClockGuard waits) {
       this.consumer = consumer;
       this.waits = waits;
     }
@@ -315,8 +315,7 @@ public final class JobEngine implements AutoCloseable {
       Generation generation = held.claim(member.coordinatorId());
       // Read after the claim, because until then an earlier owner can still commit offsets.
       held.readFrom(
-          new InputPositions(settings).settle(consumer),
-          consumer.endOffsets(consumer.assignment()));
+          new InputOffsets(settings).settle(consumer), consumer.endOffsets(consumer.assignment()));
       consumer.resume(consumer.assignment());
       behind = false;
       owner = true;

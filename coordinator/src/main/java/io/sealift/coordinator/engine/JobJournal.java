@@ -21,7 +21,7 @@ public interface JobJournal extends AutoCloseable {
    * @throws JournalLostException if another owner claims the journal at the same time, or Kafka
    *     fails; an {@link UnusableJournalException} if records are lost or need a newer release
    */
-  Claimed claim(String coordinatorId) throws JournalLostException;
+  ClaimResult claim(String coordinatorId) throws JournalLostException;
 
   /**
    * Appends records and messages as a whole or not at all. Returns when they are durable. The tasks
@@ -46,5 +46,6 @@ public interface JobJournal extends AutoCloseable {
    * @param lock must be held while the state is read or has changes that the journal has not stored
    * @param marked the newest position that this coordinator has seen, also before its start
    */
-  record Claimed(Generation generation, ClusterState state, Lock lock, JournalPosition marked) {}
+  record ClaimResult(
+      Generation generation, ClusterState state, Lock lock, JournalPosition marked) {}
 }

@@ -38,18 +38,22 @@ public final class JournalCodec {
     return ENTITIES.encode(entity);
   }
 
-  /** Returns the entity, or empty for a tombstone. 
- * @throws MessageFormatException if the value is malformed, or has a type or field that this release does not know
- */
+  /**
+   * Returns the entity, or empty for a tombstone.
+   *
+   * @throws MessageFormatException if the value is malformed, or has a type or field that this
+   *     release does not know
+   */
   public static Optional<Entity> decode(byte @Nullable [] value) throws MessageFormatException {
     return value == null ? Optional.empty() : Optional.of(ENTITIES.decode(value));
   }
 
   /**
    * Returns the fields of the entity that this release knows. Empty for tombstones and for records
-   * that need a newer release. 
- * @throws MessageFormatException if the value is malformed
- */
+   * that need a newer release.
+   *
+   * @throws MessageFormatException if the value is malformed
+   */
   public static Optional<Entity> decodeToShow(byte @Nullable [] value)
       throws MessageFormatException {
     try {
@@ -84,10 +88,10 @@ public final class JournalCodec {
   /**
    * Returns the generation of a record's writer.
    *
-   * @throws UncheckedIOException if the record has another data format. It is unchecked, so that no reader takes it for a damaged
-   *     record 
- * @throws MessageFormatException if the header is absent or malformed
- */
+   * @throws UncheckedIOException if the record has another data format. It is unchecked, so that no
+   *     reader takes it for a damaged record
+   * @throws MessageFormatException if the header is absent or malformed
+   */
   public static Generation generation(Headers headers) throws MessageFormatException {
     @Nullable Header header = headers.lastHeader(GENERATION_HEADER);
     if (header == null) {

@@ -66,7 +66,7 @@ public final class JournalFollower implements RecordHandler {
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
   // records.
-  private final GenerationGate gate = new GenerationGate();
+  private final GenerationFence gate = new GenerationFence();
   private final Set<String> ignored = new HashSet<>();
   private final Map<String, String> unknown = new HashMap<>();
 
@@ -229,7 +229,7 @@ public final class JournalFollower implements RecordHandler {
           view.incomplete(hidden.values().stream().findAny());
         });
     for (Change change : unfinished) {
-      if (JournalRevision.counts(change.key())) {
+      if (JournalRevision.affectsViews(change.key())) {
         catalogChanges.incrementAndGet();
       }
       change.entity().ifPresent(seen);

@@ -8,11 +8,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.LoneConsumer;
 import io.sealift.net.kafka.RecordHandler;
+import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
-import io.sealift.net.server.FairPlaces;
+import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
@@ -56,7 +56,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private final JsonMessageCodec<ArchivedWork> codec = JsonMessageCodec.lenient(ArchivedWork.class);
   private final KafkaSettings settings;
   private final TopicReader reader;
-  private final FairPlaces<AccountId> readers = new FairPlaces<>(READERS);
+  private final FairShareLimiter<AccountId> readers = new FairShareLimiter<>(READERS);
 
   /**
    * The offsets by kind and account. Synchronize on this map for any access to it or its values.
@@ -79,10 +79,10 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   public KafkaArchive(KafkaSettings settings, KafkaHealth health) {
     this.settings = settings;
     this.reader =
-        TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new Places());
+        TopicReader.fromBeginning(settings, List.of(Topics.ARCHIVE), health, new OffsetIndexer());
   }
 
-  private final class Places implements RecordHandler {
+  private final class OffsetIndexer implements RecordHandler {
     @Override
     public void handle(ConsumerRecord<String, byte[]> record) {
       int end = record.key().lastIndexOf('/') + 1;
@@ -120,7 +120,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   }
 
   @Override
-  public ListPage.Part<ArchivedWork> jobs(AccountId account, ListPage page) {
+  public ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page) {
     requireCaughtUp();
     int most = Math.min(page.limit().orElse(MOST_JOBS), MOST_JOBS);
     int total;
@@ -132,7 +132,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
       wanted = new ArrayList<>(all.subList(Math.max(0, end - most), end));
     }
     Collections.reverse(wanted);
-    return new ListPage.Part<>(read(account, wanted), total);
+    return new ListPage.Slice<>(read(account, wanted), total);
   }
 
   private Offsets places(String kind, AccountId account) {
@@ -158,12 +158,12 @@ public final class KafkaArchive implements Archive, AutoCloseable {
     if (offsets.isEmpty()) {
       return List.of();
     }
-    if (!readers.take(account)) {
+    if (!readers.tryAcquire(account)) {
       throw unavailable();
     }
     Map<String, Object> properties = settings.consumer();
     properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, FETCH_BYTES);
-    try (LoneConsumer consumer = new LoneConsumer(properties)) {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(properties)) {
       consumer.assign(List.of(PARTITION));
       Map<Long, ArchivedWork> found = read(consumer, new TreeSet<>(offsets));
       return offsets.stream().flatMap(offset -> Stream.ofNullable(found.get(offset))).toList();
@@ -171,12 +171,12 @@ public final class KafkaArchive implements Archive, AutoCloseable {
       LOGGER.atWarn().addKeyValue("reason", e.toString()).log("cannot read the archive");
       throw unavailable();
     } finally {
-      readers.free(account);
+      readers.release(account);
     }
   }
 
   /** Returns the records at these offsets, without those that Kafka has deleted. */
-  private Map<Long, ArchivedWork> read(LoneConsumer consumer, NavigableSet<Long> wanted) {
+  private Map<Long, ArchivedWork> read(StandaloneConsumer consumer, NavigableSet<Long> wanted) {
     Map<Long, ArchivedWork> found = new HashMap<>();
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!wanted.isEmpty()) {

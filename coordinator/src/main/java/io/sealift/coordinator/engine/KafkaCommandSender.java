@@ -7,8 +7,8 @@ import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
+import io.sealift.net.kafka.ClockSafeClient;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.SteadyClient;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -48,7 +48,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
   private final Map<String, CompletableFuture<CommandOutcome>> waiting = new ConcurrentHashMap<>();
   private final CommandDeadline deadline = new CommandDeadline();
-  private final SteadyClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
   // The producer blocks while it has no metadata, so it must not run on an event loop.
   private final ExecutorService sending =
       Executors.newSingleThreadExecutor(task -> new Thread(task, "command-sender"));
@@ -60,7 +60,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, HANDOVER.toMillis());
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, deliveryMillis);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, deliveryMillis / 2);
-    this.producer = SteadyClient.producer(properties);
+    this.producer = ClockSafeClient.producer(properties);
     this.ids = ids;
   }
 
@@ -104,7 +104,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                   record,
                   (metadata, problem) -> {
                     if (problem == null) {
-                      deadline.told(metadata);
+                      deadline.updateBrokerTime(metadata);
                     } else if (!(problem instanceof RetriableException)) {
                       // After other errors, Kafka may have the command. So the answer waits for the
                       // timeout.
@@ -130,7 +130,8 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     }
     ProducerRecord<String, byte @Nullable []> empty = new ProducerRecord<>(Topics.COMMANDS, null);
     try {
-      deadline.told(producer.get().send(empty).get(left.toMillis(), TimeUnit.MILLISECONDS));
+      deadline.updateBrokerTime(
+          producer.get().send(empty).get(left.toMillis(), TimeUnit.MILLISECONDS));
     } catch (ExecutionException | TimeoutException e) {
       throw new KafkaException("cannot read the broker's time", e);
     }

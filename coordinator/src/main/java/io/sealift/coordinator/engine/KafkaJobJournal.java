@@ -1,12 +1,12 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.engine.JobJournal.Claimed;
+import io.sealift.coordinator.engine.JobJournal.ClaimResult;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.LoneConsumer;
+import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class KafkaJobJournal implements JobJournal {
 
   private final KafkaSettings settings;
   private final JournalFollower journal;
-  private final JournalMark mark;
+  private final JournalHighWaterMark mark;
   private final Clock clock;
   private final KafkaProducer<String, byte[]> producer;
   private final KafkaProducer<String, byte[]> tasks;
@@ -78,7 +78,7 @@ public final class KafkaJobJournal implements JobJournal {
    * @param journal reads the journal while this object exists
    */
   public KafkaJobJournal(
-      KafkaSettings settings, JournalFollower journal, JournalMark mark, Clock clock) {
+      KafkaSettings settings, JournalFollower journal, JournalHighWaterMark mark, Clock clock) {
     this.settings = settings;
     this.journal = journal;
     this.mark = mark;
@@ -89,7 +89,7 @@ public final class KafkaJobJournal implements JobJournal {
   }
 
   @Override
-  public Claimed claim(String coordinatorId) throws JournalLostException {
+  public ClaimResult claim(String coordinatorId) throws JournalLostException {
     try {
       producer.initTransactions();
       requireStart();
@@ -100,7 +100,7 @@ public final class KafkaJobJournal implements JobJournal {
     }
   }
 
-  private Claimed claimed(String coordinatorId)
+  private ClaimResult claimed(String coordinatorId)
       throws AppendRefusedException, JournalLostException {
     journal.lock().lock();
     try {
@@ -121,14 +121,14 @@ public final class KafkaJobJournal implements JobJournal {
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
       LOGGER.atInfo().addKeyValue("entities", state.size()).log("journal claimed");
-      return new Claimed(generation, state, journal.lock(), mark.position());
+      return new ClaimResult(generation, state, journal.lock(), mark.position());
     } finally {
       journal.lock().unlock();
     }
   }
 
   private void requireStart() throws UnusableJournalException {
-    try (LoneConsumer consumer = new LoneConsumer(settings.consumer())) {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(settings.consumer())) {
       long first = consumer.beginningOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
       if (first > 0) {
         // Compaction alone never moves a topic's start, so records were deleted.

@@ -27,8 +27,8 @@ final class ProgressEvents {
 
   private static final int MOST_IN_ROUND = 100;
 
-  private record Reported(int percent, long bytesDone, Instant at) {
-    static final Reported NOTHING = new Reported(-1, -1, Instant.EPOCH);
+  private record ReportedProgress(int percent, long bytesDone, Instant at) {
+    static final ReportedProgress NOTHING = new ReportedProgress(-1, -1, Instant.EPOCH);
 
     boolean isOutdatedBy(TargetProgress progress, Instant time) {
       return progress.percent() != percent
@@ -36,12 +36,12 @@ final class ProgressEvents {
     }
   }
 
-  private final UserEvents.ProgressSource source;
+  private final UserEventRouter.ProgressSource source;
   private final IdSource ids;
-  private final Map<TargetId, Reported> reported = new HashMap<>();
+  private final Map<TargetId, ReportedProgress> reported = new HashMap<>();
   private Instant lastRound = Instant.EPOCH;
 
-  ProgressEvents(UserEvents.ProgressSource source, IdSource ids) {
+  ProgressEvents(UserEventRouter.ProgressSource source, IdSource ids) {
     this.source = source;
     this.ids = ids;
   }
@@ -65,15 +65,15 @@ final class ProgressEvents {
       TargetProgress progress = source.of(changes.state(), target, now);
       if (last(target).isOutdatedBy(progress, lastRound)) {
         reported.put(
-            target.id(), new Reported(progress.percent(), progress.bytesDone(), lastRound));
-        changes.tell(event(target, progress, now));
+            target.id(), new ReportedProgress(progress.percent(), progress.bytesDone(), lastRound));
+        changes.emit(event(target, progress, now));
         room--;
       }
     }
   }
 
-  private Reported last(TargetCopy target) {
-    return reported.getOrDefault(target.id(), Reported.NOTHING);
+  private ReportedProgress last(TargetCopy target) {
+    return reported.getOrDefault(target.id(), ReportedProgress.NOTHING);
   }
 
   private JobEventMessage event(TargetCopy target, TargetProgress progress, Instant now) {

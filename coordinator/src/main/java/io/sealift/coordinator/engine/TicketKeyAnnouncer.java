@@ -2,16 +2,16 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.ClockReading;
+import io.sealift.net.kafka.ClockSafeClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.SteadyClient;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
 import java.time.Clock;
@@ -51,12 +51,12 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final SteadyClient<KafkaProducer<String, byte @Nullable []>> producer;
+  private final ClockSafeClient<KafkaProducer<String, byte @Nullable []>> producer;
   private final Supplier<TicketKey> ticketKey;
-  private final DirectiveLeftovers leftovers;
+  private final ExpiredDirectiveFinder leftovers;
   private final AddressPublisher addresses = new AddressPublisher(this::send);
   private final List<TopicReader> readers;
-  private final Schedule repeating = new Schedule("ticket-key-announcer");
+  private final BackgroundScheduler repeating = new BackgroundScheduler("ticket-key-announcer");
 
   private long intervals;
   private volatile BooleanSupplier replaced = () -> false;
@@ -67,9 +67,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, (long) TIMEOUT_MILLIS);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 2);
-    this.producer = SteadyClient.producer(properties);
+    this.producer = ClockSafeClient.producer(properties);
     this.ticketKey = ticketKey;
-    this.leftovers = new DirectiveLeftovers(ticketKey.get().key(), clock);
+    this.leftovers = new ExpiredDirectiveFinder(ticketKey.get().key(), clock);
     this.readers =
         Stream.of(leftovers, addresses)
             .map(
@@ -114,9 +114,11 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     return announcer;
   }
 
-  /** Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka. 
- * @throws IOException if Kafka refuses the record, or does not accept it in time
- */
+  /**
+   * Sends a directive that is no part of the cluster's state. Waits up to 30 s for Kafka.
+   *
+   * @throws IOException if Kafka refuses the record, or does not accept it in time
+   */
   public void publish(DirectiveMessage message) throws IOException, InterruptedException {
     send(message.key(), codec.encode(message));
   }
@@ -153,7 +155,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   /** Starts the {@link AddressPublisher}. The clock is that of the registry. */
-  public void passOn(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
+  public void publishAddresses(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
     repeating.repeat(
         Duration.ZERO,
         AddressPublisher.STEP,
@@ -162,7 +164,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   private void repeat() throws InterruptedException {
     // Announces early after any other directive. It may be the address of a new agent, which waits
-// to learn the coordinator's time.
+    // to learn the coordinator's time.
     if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
       intervals = 0;
       announceAgain();

@@ -7,11 +7,11 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
@@ -148,8 +148,9 @@ public final class ClusterGauges {
   }
 
   private void addRestore(ClusterState state) {
-    long held = state.regions().stream().filter(region -> Restore.holds(state, region)).count();
-    boolean unconfirmed = HeldName.waitingSince(state).isPresent();
+    long held =
+        state.regions().stream().filter(region -> Restore.awaitsComparison(state, region)).count();
+    boolean unconfirmed = UnconfirmedImageName.waitingSince(state).isPresent();
     rows.count(MetricNames.RESTORE_PENDING, Tags.of("step", "comparison"), held);
     rows.flag(MetricNames.RESTORE_PENDING, Tags.of("step", "confirmation"), unconfirmed);
   }

@@ -3,7 +3,7 @@ package io.sealift.coordinator.gauge;
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.RegionViews;
+import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionSettings;
@@ -12,7 +12,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.WriteRefusal;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -32,10 +32,10 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     List<AgentRegistered> alive = agents.aliveIn(region, now);
     addAgents(region, tags, alive);
     addLinks(region, tags, now);
-    RegionViews.store(alive, false)
+    RegionJsonMapper.store(alive, false)
         .ifPresent(
             store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
-    Optional<WriteRefusal> refusal = RegionViews.writeProblem(alive).map(WriteProblem::cause);
+    Optional<WriteRefusal> refusal = RegionJsonMapper.writeProblem(alive).map(WriteProblem::cause);
     for (WriteRefusal each : WriteRefusal.values()) {
       rows.flag(
           MetricNames.WRITE_PROBLEM,
@@ -44,7 +44,7 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     }
     view.visit(
         state -> {
-          RegionViews.program(state, agents, region, now)
+          RegionJsonMapper.program(state, agents, region, now)
               .map(it -> tags.and("version", it.version(), "age", word(it.age().text())))
               .ifPresent(named -> rows.count(MetricNames.REGION_PROGRAM, named, 1));
           addKeys(state, region, tags, now);
@@ -102,7 +102,7 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
       Tags named = tags.and("problem", word(problem.name()));
       rows.flag(MetricNames.KEY_RING_PROBLEM, named, condition == problem);
     }
-    RegionViews.keyProtection(state, alive, account -> true)
+    RegionJsonMapper.keyProtection(state, alive, account -> true)
         .ifPresent(
             keys -> {
               addProblem(MetricNames.KEY_PROTECTION_PROBLEM, tags, keys.kind(), keys.problem());
@@ -119,7 +119,7 @@ record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
     rows.between(MetricNames.SCRUB_LATE, tags, next, now);
   }
 
-  private void addProblem(String name, Tags tags, Open<?> kind, Optional<String> problem) {
+  private void addProblem(String name, Tags tags, OpenEnum<?> kind, Optional<String> problem) {
     rows.flag(name, tags.and("kind", word(kind.text())), problem.isPresent());
   }
 

@@ -25,12 +25,12 @@ import java.util.Map;
 final class TargetGauges {
   private static final int MAX_TARGETS = 200;
 
-  private record Seen(TargetState state, long bytesDone, Instant since) {}
+  private record LastProgress(TargetState state, long bytesDone, Instant since) {}
 
   private final ProgressAggregator progress;
   private final ClusterView view;
   private final GaugeRows rows;
-  private final Map<TargetId, Seen> seen = new HashMap<>();
+  private final Map<TargetId, LastProgress> seen = new HashMap<>();
 
   TargetGauges(ClusterView view, ProgressAggregator progress, GaugeRows rows) {
     this.view = view;
@@ -73,7 +73,7 @@ final class TargetGauges {
         (stage, millis) ->
             rows.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
     if (!target.imported()) {
-      Seen last = lastChange(target, done.bytesDone(), now);
+      LastProgress last = lastChange(target, done.bytesDone(), now);
       seen.put(target.id(), last);
       rows.between(TargetMetricNames.STALLED, tags, last.since(), now);
       rows.between(TargetMetricNames.RUNNING, tags, target.state().since(), now);
@@ -82,9 +82,9 @@ final class TargetGauges {
 
   // A target that is seen for the first time counts as just changed. Otherwise, the first scrape
   // after a restart or a long pause would raise a false alarm.
-  private Seen lastChange(TargetCopy target, long bytesDone, Instant now) {
-    Seen fresh = new Seen(target.state(), bytesDone, now);
-    Seen known = seen.getOrDefault(target.id(), fresh);
+  private LastProgress lastChange(TargetCopy target, long bytesDone, Instant now) {
+    LastProgress fresh = new LastProgress(target.state(), bytesDone, now);
+    LastProgress known = seen.getOrDefault(target.id(), fresh);
     boolean same = known.state().equals(fresh.state()) && known.bytesDone() == bytesDone;
     return same ? known : fresh;
   }

@@ -2,17 +2,17 @@ package io.sealift.coordinator.gauge;
 
 import io.micrometer.core.instrument.Tags;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.RuleScan;
+import io.sealift.coordinator.query.IncrementalRuleScanner;
 import io.sealift.coordinator.rules.AwaitedRegions;
-import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import java.time.Instant;
@@ -37,7 +37,7 @@ final class VersionGauges {
   private static final int MAX_NAMED = 200;
 
   /** A region or a host lacks this version. The host is empty for the region itself. */
-  private record Gap(RegionId region, String host, VersionId version, Instant since) {
+  private record MissingVersion(RegionId region, String host, VersionId version, Instant since) {
     Tags tags() {
       return Tags.of("region", region.value(), "host", host)
           .and("account", version.nameId().account().value())
@@ -52,9 +52,9 @@ final class VersionGauges {
    * @param oldest when the oldest of them was created
    * @param latest empty if the region lacks only older versions
    */
-  private record Backlog(RegionId region, Instant oldest, Optional<Gap> latest) {}
+  private record Backlog(RegionId region, Instant oldest, Optional<MissingVersion> latest) {}
 
-  private final RuleScan<List<Backlog>> scan = new RuleScan<>();
+  private final IncrementalRuleScanner<List<Backlog>> scan = new IncrementalRuleScanner<>();
   private final ClusterView view;
   private final GaugeRows rows;
 
@@ -68,7 +68,7 @@ final class VersionGauges {
         view.read(state -> scan.next(state, VersionGauges::backlogs)).stream()
             .flatMap(List::stream)
             .toList();
-    List<Gap> hosts = view.read(VersionGauges::gapsOfHosts);
+    List<MissingVersion> hosts = view.read(VersionGauges::gapsOfHosts);
     for (RegionId region : view.regions()) {
       Tags tags = Tags.of("region", region.value());
       List<Instant> since =
@@ -87,7 +87,7 @@ final class VersionGauges {
           tags,
           hosts.stream()
               .filter(gap -> gap.region().equals(region))
-              .map(Gap::host)
+              .map(MissingVersion::host)
               .distinct()
               .count());
     }
@@ -99,16 +99,17 @@ final class VersionGauges {
    * Adds a series for each of the oldest missing versions. Skips duplicates, which occur if a host
    * keeps one image in several places.
    */
-  private void addOldest(List<Gap> gaps, Instant now) {
+  private void addOldest(List<MissingVersion> gaps, Instant now) {
     Set<Tags> named = new HashSet<>();
-    for (Gap gap : gaps.stream().sorted(Comparator.comparing(Gap::since)).toList()) {
+    for (MissingVersion gap :
+        gaps.stream().sorted(Comparator.comparing(MissingVersion::since)).toList()) {
       if (named.size() < MAX_NAMED && named.add(gap.tags())) {
         rows.between(SiteMetricNames.VERSION_MISSING, gap.tags(), gap.since(), now);
       }
     }
   }
 
-  private static Optional<List<Backlog>> backlogs(NamedVersions named, KeptVersions kept) {
+  private static Optional<List<Backlog>> backlogs(ImageVersions named, RetainedVersions kept) {
     Map<RegionId, List<VersionId>> wanted = new TreeMap<>();
     for (VersionId version : kept.wanted()) {
       kept.regions(version)
@@ -124,7 +125,7 @@ final class VersionGauges {
   }
 
   private static Optional<Backlog> backlog(
-      NamedVersions named, RegionId region, List<VersionId> wanted) {
+      ImageVersions named, RegionId region, List<VersionId> wanted) {
     Predicate<VersionId> lacks = version -> !named.lacking(version, List.of(region)).isEmpty();
     Optional<Instant> oldest = firstCreated(named, wanted.stream().filter(lacks));
     if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
@@ -132,16 +133,16 @@ final class VersionGauges {
     }
     // The newest version counts before its release too, because the release waits for this region.
     VersionId newest = Collections.max(wanted);
-    Optional<Gap> latest =
+    Optional<MissingVersion> latest =
         firstCreated(named, wanted.stream().sorted(Comparator.reverseOrder()).takeWhile(lacks))
-            .map(since -> new Gap(region, "", newest, since));
+            .map(since -> new MissingVersion(region, "", newest, since));
     return Optional.of(new Backlog(region, oldest.get(), latest));
   }
 
   /**
    * Finds a rollback that an absent region has missed, so that it may serve a withdrawn version.
    */
-  private static Optional<Backlog> missedRollback(NamedVersions named, RegionId region) {
+  private static Optional<Backlog> missedRollback(ImageVersions named, RegionId region) {
     Optional<Instant> unheard =
         RegionAbsence.of(named.state(), region)
             .map(absence -> absence.lastContact().orElse(Instant.EPOCH))
@@ -167,20 +168,20 @@ final class VersionGauges {
             new Backlog(
                 region,
                 since,
-                named.latest().map(latest -> new Gap(region, "", latest.id(), since))));
+                named.latest().map(latest -> new MissingVersion(region, "", latest.id(), since))));
   }
 
   /** The time of the name's last decision. A decision's sequence number is its epoch second. */
-  private static Optional<Instant> lastDecision(NamedVersions named) {
+  private static Optional<Instant> lastDecision(ImageVersions named) {
     return NameRecord.of(named.state(), named.id())
         .decided()
         .map(last -> Instant.ofEpochSecond(last.sequence()));
   }
 
-  private static List<Gap> gapsOfHosts(ClusterState state) {
-    List<Gap> gaps = new ArrayList<>();
-    for (Follower host : state.all(Follower.class, Follower.KIND)) {
-      NamedVersions named = new NamedVersions(state, host.nameId(), host.account());
+  private static List<MissingVersion> gapsOfHosts(ClusterState state) {
+    List<MissingVersion> gaps = new ArrayList<>();
+    for (FollowingHost host : state.all(FollowingHost.class, FollowingHost.KIND)) {
+      ImageVersions named = new ImageVersions(state, host.nameId(), host.account());
       int has = host.report().version().orElse(0);
       named
           .latest()
@@ -188,7 +189,7 @@ final class VersionGauges {
           .filter(latest -> latest.number() != has)
           .map(
               latest ->
-                  new Gap(
+                  new MissingVersion(
                       host.report().region(),
                       host.report().host(),
                       latest,
@@ -198,7 +199,7 @@ final class VersionGauges {
     return gaps;
   }
 
-  private static Instant since(NamedVersions named, int has, VersionId latest) {
+  private static Instant since(ImageVersions named, int has, VersionId latest) {
     if (has == 0) {
       return named.createdAt(latest);
     }
@@ -209,7 +210,7 @@ final class VersionGauges {
         .orElseGet(() -> named.createdAt(latest));
   }
 
-  private static Optional<Instant> firstCreated(NamedVersions named, Stream<VersionId> versions) {
+  private static Optional<Instant> firstCreated(ImageVersions named, Stream<VersionId> versions) {
     return versions.map(named::createdAt).min(Comparator.naturalOrder());
   }
 }

@@ -2,19 +2,19 @@ package io.sealift.coordinator.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.sealift.coordinator.account.Authenticator.Effect;
+import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
 import io.sealift.coordinator.http.RestAuthenticator.Caller;
+import io.sealift.model.AccessRight;
 import io.sealift.model.IdSource;
-import io.sealift.model.Right;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.message.StrictJson;
@@ -55,8 +55,8 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     try {
       head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
       Set<String> known = new HashSet<>(spec.query());
-      if (Permissions.isForOwner(spec.action())) {
-        known.add(Oversight.PARAMETER);
+      if (Permissions.allowsImpersonation(spec.action())) {
+        known.add(Impersonation.PARAMETER);
       }
       query = head.query().only(known);
     } catch (RefusedException e) {
@@ -68,9 +68,9 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         spec.action(),
         (workers, audit) -> {
           if (!head.isLook()) {
-            audit.changes();
+            audit.markAsChange();
           }
-          path.forEach(audit::names);
+          path.forEach(audit::addIds);
           return run(new Request(exchange, head, spec, workers, audit), path, query, endpoint);
         },
         failure -> {
@@ -106,19 +106,19 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         .thenApply(
             response -> {
               if (response instanceof Response.Json json) {
-                audit.answers(json.body());
+                audit.addResponse(json.body());
               }
               return response;
             });
   }
 
   /** Runs the endpoint, and adapts the command that a refusal suggests to the caller's rights. */
-  private static CompletionStage<Response> answer(Call call, RouteHandler endpoint) {
+  private static CompletionStage<Response> answer(RestCall call, RouteHandler endpoint) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(endpoint::handle)
         .exceptionallyCompose(
             failure -> {
-              if (RequestPipeline.rootOf(failure) instanceof RefusedException refused
+              if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
                   && refused.refusal().remedy().isPresent()) {
                 Remedy remedy = refused.refusal().remedy().get();
                 throw new RefusedException(
@@ -130,9 +130,9 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
             });
   }
 
-  private record Admitted(Caller caller, Buffer body) {}
+  private record AdmittedRequest(Caller caller, Buffer body) {}
 
-  private CompletionStage<Admitted> admitted(Request request, Caller sender, Buffer body) {
+  private CompletionStage<AdmittedRequest> admitted(Request request, Caller sender, Buffer body) {
     byte[] bytes = body.getBytes();
     RequestAudit audit = request.audit();
     authenticator.requireSignedBody(request.head(), sender, bytes);
@@ -141,18 +141,20 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     if (request.spec().access() == Access.SIGN_IN) {
       return authenticator
           .signIn(request.exchange(), bytes, audit)
-          .thenApply(caller -> new Admitted(caller, body));
+          .thenApply(caller -> new AdmittedRequest(caller, body));
     }
-    audit.names(fields);
+    audit.addIds(fields);
     if (sender.authentication().isEmpty()) {
-      return CompletableFuture.completedFuture(new Admitted(sender, body));
+      return CompletableFuture.completedFuture(new AdmittedRequest(sender, body));
     }
     // With a request token, repeating the request changes nothing.
-    Effect effect =
-        request.head().isLook() || fields.has(REQUEST_TOKEN) ? Effect.NONE : Effect.SOME;
+    ReplayEffect effect =
+        request.head().isLook() || fields.has(REQUEST_TOKEN)
+            ? ReplayEffect.NONE
+            : ReplayEffect.SOME;
     return pipeline
-        .admit(sender.authentication().get(), effect, audit)
-        .thenApply(authentication -> new Admitted(sender, body));
+        .checkReplay(sender.authentication().get(), effect, audit)
+        .thenApply(authentication -> new AdmittedRequest(sender, body));
   }
 
   // A malformed body has no fields here. The endpoint itself refuses it later.
@@ -164,16 +166,19 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     }
   }
 
-  private Call call(
-      Admitted admitted, Request request, Map<String, String> path, Map<String, String> query) {
+  private RestCall call(
+      AdmittedRequest admitted,
+      Request request,
+      Map<String, String> path,
+      Map<String, String> query) {
     Caller caller = admitted.caller();
     Map<String, String> own = new HashMap<>(query);
     own.keySet().retainAll(request.spec().query());
-    Call call =
-        new Call(
+    RestCall call =
+        new RestCall(
             caller.identity(),
             caller.identity().account(),
-            Right.accessKey(caller.identity().accessKeyId()),
+            AccessRight.accessKey(caller.identity().accessKeyId()),
             caller.session(),
             request.exchange(),
             path,
@@ -181,7 +186,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
             admitted.body(),
             request.audit(),
             pipeline.services());
-    return Oversight.forOwner(call, Optional.ofNullable(query.get(Oversight.PARAMETER)));
+    return Impersonation.forOwner(call, Optional.ofNullable(query.get(Impersonation.PARAMETER)));
   }
 
   /** Ends an event stream when its access key, token or session becomes invalid. */
@@ -217,7 +222,10 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         };
     return mayBeNew
         ? new Refusal(
-            Reason.INVALID, refusal.field(), List.of(refusal.text() + advice), refusal.remedy())
+            RefusalReason.INVALID,
+            refusal.field(),
+            List.of(refusal.text() + advice),
+            refusal.remedy())
         : refusal;
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.http.Response.Event;
-import io.sealift.coordinator.http.Response.Position;
+import io.sealift.coordinator.http.Response.StreamPosition;
 import io.sealift.protocol.message.StrictJson;
 import io.vertx.core.Context;
 import io.vertx.core.http.HttpServerResponse;
@@ -22,20 +22,20 @@ final class EventStream {
   private static final int LOOK_EVERY_MILLIS = 200;
   private static final int WRITE_EVERY_LOOKS = 5;
 
-  private enum Look {
+  private enum PollState {
     IDLE,
     UNDER_WAY,
     OVER
   }
 
-  private record Frame(String text, Position position) {}
+  private record Frame(String text, StreamPosition position) {}
 
   private final Context context;
   private final HttpServerResponse response;
   private final Response.Events events;
   private final Executor workers;
   private final Runnable whenOver;
-  private Look look = Look.IDLE;
+  private PollState look = PollState.IDLE;
   private String lastText = "";
   private int looksSinceWrite;
   private long timer;
@@ -64,14 +64,14 @@ final class EventStream {
 
   @SuppressWarnings("FutureReturnValueIgnored") // The callback handles success and failure.
   private void look() {
-    if (look != Look.IDLE) {
+    if (look != PollState.IDLE) {
       return;
     }
     try {
       CompletableFuture<Optional<Frame>> frame =
           CompletableFuture.supplyAsync(
               () -> events.source().get().map(EventStream::frame), workers);
-      look = Look.UNDER_WAY;
+      look = PollState.UNDER_WAY;
       frame.whenComplete((found, problem) -> context.runOnContext(ignored -> seen(found, problem)));
     } catch (RejectedExecutionException e) {
       LOGGER.atDebug().log("event stream skips an event because all workers are busy");
@@ -85,10 +85,10 @@ final class EventStream {
   }
 
   private void seen(Optional<Frame> frame, Throwable problem) {
-    if (look == Look.OVER) {
+    if (look == PollState.OVER) {
       return;
     }
-    look = Look.IDLE;
+    look = PollState.IDLE;
     if (problem != null) {
       LOGGER.atError().setCause(problem).log("event stream failed");
       end();
@@ -100,7 +100,7 @@ final class EventStream {
 
   private void write(Frame frame) {
     boolean isDue = !frame.text().equals(lastText) || looksSinceWrite >= WRITE_EVERY_LOOKS;
-    if (frame.position() == Position.LAST) {
+    if (frame.position() == StreamPosition.LAST) {
       response.write(frame.text());
       end();
     } else if (isDue && !response.writeQueueFull()) {
@@ -116,8 +116,8 @@ final class EventStream {
   }
 
   private void over() {
-    if (look != Look.OVER) {
-      look = Look.OVER;
+    if (look != PollState.OVER) {
+      look = PollState.OVER;
       context.owner().cancelTimer(timer);
       whenOver.run();
     }

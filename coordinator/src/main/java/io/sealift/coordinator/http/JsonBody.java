@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.JsonErrorMessages;
 import io.sealift.protocol.message.StrictJson;
 import java.util.Map;
 
@@ -46,7 +46,7 @@ final class JsonBody {
   }
 
   private static RefusedException refused(JsonProcessingException problem) {
-    String line = JsonProblem.explain(problem);
+    String line = JsonErrorMessages.explain(problem);
     int colon = line.indexOf(": ");
     return colon < 0
         ? RefusedException.invalid(BODY, line)

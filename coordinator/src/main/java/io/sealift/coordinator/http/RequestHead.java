@@ -1,6 +1,6 @@
 package io.sealift.coordinator.http;
 
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.SignedRequest;
 import io.vertx.core.MultiMap;
@@ -47,7 +47,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
     }
     boolean isChunked = headers.contains("transfer-encoding");
     if (isChunked && format != BodyFormat.FORM) {
-      throw new RefusedException(Reason.LENGTH_REQUIRED, "content-length");
+      throw new RefusedException(RefusalReason.LENGTH_REQUIRED, "content-length");
     }
     long length = contentLength(headers.getAll("content-length"));
     requireLength(length, maxBodyBytes);
@@ -92,7 +92,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
   public static void requireLength(long bytes, int maxBytes) {
     if (bytes > maxBytes) {
       throw new RefusedException(
-          Reason.TOO_LARGE,
+          RefusalReason.TOO_LARGE,
           "body",
           maxBytes == 0
               ? "this request takes none"
@@ -111,7 +111,7 @@ public record RequestHead(SignedRequest signed, QueryString query) {
   }
 
   private static RefusedException unsupported(String header, String text) {
-    return new RefusedException(Reason.UNSUPPORTED_MEDIA_TYPE, header, text);
+    return new RefusedException(RefusalReason.UNSUPPORTED_MEDIA_TYPE, header, text);
   }
 
   /**

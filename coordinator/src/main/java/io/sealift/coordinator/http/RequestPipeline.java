@@ -2,7 +2,7 @@ package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.Authenticator.Effect;
+import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.audit.RequestAudit;
@@ -10,8 +10,8 @@ import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.model.TraceParent;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.telemetry.TraceScope;
 import io.sealift.runtime.telemetry.Traces;
@@ -54,7 +54,7 @@ public final class RequestPipeline {
   public record Services(
       Executor workers,
       ClusterView view,
-      Commands commands,
+      CommandGateway commands,
       InstantSource clock,
       CoordinatorAudit audits,
       int maxEventStreams) {}
@@ -74,19 +74,19 @@ public final class RequestPipeline {
 
   /** Converts a failure to an error of an interface. */
   @FunctionalInterface
-  public interface Errors {
+  public interface ErrorMapper {
     ErrorResponse of(@Nullable Throwable failure);
   }
 
   /** The steps of a request. They run on the given workers. */
   @FunctionalInterface
-  public interface Steps {
+  public interface RequestProcessor {
     CompletionStage<Response> run(Executor scoped, RequestAudit audit);
   }
 
   public HttpExchange begin(HttpServerRequest request, String requestId) {
     request.pause();
-    ConnectionGuard.placeOf(request).awaitBody();
+    ConnectionGuard.connectionOf(request).awaitBody();
     return new HttpExchange(
         Vertx.currentContext(),
         request,
@@ -127,8 +127,8 @@ public final class RequestPipeline {
         .endHandler(
             end -> {
               if (!whole.isDone()) {
-                ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
-                place.arrived();
+                ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
+                place.requestReceived();
                 place.working();
                 whole.complete(body);
               }
@@ -142,12 +142,13 @@ public final class RequestPipeline {
    * @param action the action as the audit log names it
    */
   @SuppressWarnings("FutureReturnValueIgnored") // The last step handles success and failure.
-  public void handle(HttpExchange exchange, String action, Steps steps, Errors errors) {
+  public void handle(
+      HttpExchange exchange, String action, RequestProcessor steps, ErrorMapper errors) {
     RequestAudit audit =
         services
             .audits()
             .begin(action, exchange.requestId(), Optional.of(exchange.address()))
-            .of(exchange.trace());
+            .setTrace(exchange.trace());
     Executor scoped = TraceScope.over(services.workers(), exchange.trace());
     CompletableFuture<Response> running;
     try {
@@ -166,11 +167,11 @@ public final class RequestPipeline {
             })
         .exceptionally(
             failure -> {
-              ErrorResponse error = errors.of(rootOf(failure));
+              ErrorResponse error = errors.of(unwrap(failure));
               audit.refused(
-                  rootOf(failure) instanceof RefusedException refused
+                  unwrap(failure) instanceof RefusedException refused
                       ? refused.refusal().reason()
-                      : Reason.INTERNAL,
+                      : RefusalReason.INTERNAL,
                   error.code());
               return error.response();
             })
@@ -209,9 +210,9 @@ public final class RequestPipeline {
       Instant now) {
     try {
       Authentication authentication = check.apply(now);
-      ConnectionGuard.placeOf(exchange.request()).authenticated();
+      ConnectionGuard.connectionOf(exchange.request()).authenticated();
       Identity identity = authentication.identity();
-      audit.by(identity.account().value(), identity.role().name());
+      audit.setCaller(identity.account().value(), identity.role().name());
       return authentication;
     } catch (RefusedException e) {
       audit.deny();
@@ -220,13 +221,13 @@ public final class RequestPipeline {
   }
 
   /** Fails with {@code NONCE_USED} if another coordinator has accepted the same request before. */
-  public CompletionStage<Authentication> admit(
-      Authentication authentication, Effect effect, RequestAudit audit) {
+  public CompletionStage<Authentication> checkReplay(
+      Authentication authentication, ReplayEffect effect, RequestAudit audit) {
     return authenticator
-        .admit(authentication, effect)
+        .checkReplay(authentication, effect)
         .whenComplete(
             (admitted, failure) -> {
-              if (rootOf(failure) instanceof RefusedException) {
+              if (unwrap(failure) instanceof RefusedException) {
                 audit.deny();
               }
             });
@@ -242,7 +243,7 @@ public final class RequestPipeline {
   }
 
   /** Returns the failure itself, without the exceptions that only wrap it. */
-  public static @Nullable Throwable rootOf(@Nullable Throwable problem) {
+  public static @Nullable Throwable unwrap(@Nullable Throwable problem) {
     Throwable cause = problem;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
@@ -256,14 +257,14 @@ public final class RequestPipeline {
       return refused.refusal();
     }
     if (failure instanceof EngineUnavailableException) {
-      return Refusal.of(Reason.UNAVAILABLE, "server", String.valueOf(failure.getMessage()));
+      return Refusal.of(RefusalReason.UNAVAILABLE, "server", String.valueOf(failure.getMessage()));
     }
     if (failure instanceof RejectedExecutionException) {
-      return Refusal.of(Reason.UNAVAILABLE, "server", "is overloaded, try again later");
+      return Refusal.of(RefusalReason.UNAVAILABLE, "server", "is overloaded, try again later");
     }
     if (failure instanceof HttpClosedException) {
       // The client is gone and gets no response.
-      return Refusal.of(Reason.INVALID, "request", "the connection was closed");
+      return Refusal.of(RefusalReason.INVALID, "request", "the connection was closed");
     }
     TraceScope.run(
         exchange.trace(),
@@ -274,6 +275,8 @@ public final class RequestPipeline {
                 .setCause(failure)
                 .log("request failed with an unexpected error"));
     return Refusal.of(
-        Reason.INTERNAL, "server", "internal error, see this request id in the coordinator's log");
+        RefusalReason.INTERNAL,
+        "server",
+        "internal error, see this request id in the coordinator's log");
   }
 }

@@ -33,10 +33,10 @@ public sealed interface Response {
   record Events(AccountId account, Supplier<Optional<Event>> source) implements Response {}
 
   /** The current state as an event with a JSON object. */
-  record Event(String name, Object data, Position position) {}
+  record Event(String name, Object data, StreamPosition position) {}
 
   /** Whether more events follow. */
-  enum Position {
+  enum StreamPosition {
     ONGOING,
     LAST
   }

@@ -3,7 +3,7 @@ package io.sealift.coordinator.http;
 import io.sealift.model.AccountId;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.server.ConnectionGuard;
-import io.sealift.net.server.FairPlaces;
+import io.sealift.net.server.FairShareLimiter;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Map;
@@ -14,11 +14,11 @@ final class ResponseWriter {
   private static final Map<Integer, String> RETRY_AFTER_SECONDS = Map.of(503, "2", 429, "60");
 
   private final Executor workers;
-  private final FairPlaces<AccountId> eventStreams;
+  private final FairShareLimiter<AccountId> eventStreams;
 
   ResponseWriter(Executor workers, int maxEventStreams) {
     this.workers = workers;
-    this.eventStreams = new FairPlaces<>(maxEventStreams);
+    this.eventStreams = new FairShareLimiter<>(maxEventStreams);
   }
 
   /**
@@ -26,15 +26,15 @@ final class ResponseWriter {
    * stream must then be written, even if the client is gone. Safe for use by many threads.
    */
   boolean reserveStream(AccountId account) {
-    return eventStreams.take(account);
+    return eventStreams.tryAcquire(account);
   }
 
   void write(HttpExchange exchange, Response response) {
-    ConnectionGuard.placeOf(exchange.request()).answering();
+    ConnectionGuard.connectionOf(exchange.request()).responseStarted();
     boolean isGone = exchange.request().response().closed();
     if (response instanceof Response.Events events) {
       if (isGone) {
-        eventStreams.free(events.account());
+        eventStreams.release(events.account());
       } else {
         stream(exchange, events);
       }
@@ -54,10 +54,10 @@ final class ResponseWriter {
     raw.headers().forEach(response::putHeader);
     response.end(raw.body());
     if (request.isEnded()) {
-      ConnectionGuard.placeOf(request).answered();
+      ConnectionGuard.connectionOf(request).responseSent();
     } else {
       // Reads the rest of the request for a moment, so that the client can read the response.
-      ConnectionGuard.placeOf(request).closeSoon();
+      ConnectionGuard.connectionOf(request).closeSoon();
       request.resume();
     }
   }
@@ -65,8 +65,8 @@ final class ResponseWriter {
   private void stream(HttpExchange exchange, Response.Events events) {
     Runnable whenOver =
         () -> {
-          eventStreams.free(events.account());
-          ConnectionGuard.placeOf(exchange.request()).answered();
+          eventStreams.release(events.account());
+          ConnectionGuard.connectionOf(exchange.request()).responseSent();
         };
     new EventStream(exchange.context(), head(exchange), events, workers, whenOver).start();
   }

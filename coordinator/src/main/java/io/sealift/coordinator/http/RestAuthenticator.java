@@ -7,7 +7,7 @@ import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.model.IdSource;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.SessionToken;
@@ -30,8 +30,11 @@ record RestAuthenticator(
     SessionCookie cookie,
     InstantSource clock,
     IdSource ids) {
-  private static final Set<Reason> WRONG_KEY =
-      Set.of(Reason.UNKNOWN_ACCESS_KEY, Reason.WRONG_SIGNATURE, Reason.DISABLED_ACCESS_KEY);
+  private static final Set<RefusalReason> WRONG_KEY =
+      Set.of(
+          RefusalReason.UNKNOWN_ACCESS_KEY,
+          RefusalReason.WRONG_SIGNATURE,
+          RefusalReason.DISABLED_ACCESS_KEY);
   private static final AccessKey NO_KEY = new AccessKey("", "none");
 
   /** Who may call an endpoint. */
@@ -77,20 +80,20 @@ record RestAuthenticator(
       return Caller.UNKNOWN;
     }
     if (access == Access.SIGN_IN) {
-      SamePage.require(head.signed());
+      CsrfCheck.require(head.signed());
       return Caller.UNKNOWN;
     }
     boolean bySession = authorization(head).isEmpty() && cookie.isIn(cookies(head));
     Caller caller = bySession ? ofSession(exchange, head, audit) : ofHeader(exchange, head, audit);
     if (access == Access.SIGNED && !head.isLook() && !caller.identity().mayChange()) {
-      throw new RefusedException(Reason.READ_ONLY_ACCOUNT, "account");
+      throw new RefusedException(RefusalReason.READ_ONLY_ACCOUNT, "account");
     }
     return caller;
   }
 
   private Caller ofHeader(HttpExchange exchange, RequestHead head, RequestAudit audit) {
     String authorization = authorization(head);
-    audit.claims(Authenticator.claimedKey(authorization));
+    audit.setClaimedKey(Authenticator.claimedKey(authorization));
     Authentication authentication =
         pipeline.authenticate(
             exchange,
@@ -114,7 +117,7 @@ record RestAuthenticator(
         throw e;
       }
       throw new RefusedException(
-          Reason.WRONG_KEY_OR_HOST,
+          RefusalReason.WRONG_KEY_OR_HOST,
           e.refusal().field(),
           head.signed().headers().getOrDefault("host", ""));
     }
@@ -125,13 +128,13 @@ record RestAuthenticator(
         cookie
             .read(cookies(head))
             .orElseGet(() -> SessionAuthenticator.claim(NO_KEY, "", Instant.EPOCH));
-    audit.claims(token.accessKeyId());
-    String pageSecret = head.signed().headers().getOrDefault(SamePage.HEADER, "");
+    audit.setClaimedKey(token.accessKeyId());
+    String pageSecret = head.signed().headers().getOrDefault(CsrfCheck.HEADER, "");
     Authentication authentication =
         pipeline.authenticate(
             exchange, audit, now -> authenticator.sessions().authenticate(token, pageSecret, now));
     if (!head.isLook()) {
-      SamePage.require(head.signed());
+      CsrfCheck.require(head.signed());
     }
     return new Caller(Optional.of(authentication), Optional.of(token), "");
   }
@@ -154,7 +157,7 @@ record RestAuthenticator(
       throw RefusedException.invalid("linkToken", "not together with an access key");
     }
     String link = given.linkToken().get();
-    audit.claims(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
+    audit.setClaimedKey(SignInLink.parse(link).map(SignInLink::accessKeyId).orElse(""));
     SessionAuthenticator sessions = authenticator.sessions();
     Authentication authentication =
         pipeline.authenticate(exchange, audit, now -> sessions.redeem(link, now));
@@ -162,7 +165,7 @@ record RestAuthenticator(
         signedIn(
             authentication, sessions.start(authentication.identity(), ids.next(), clock.instant()));
     return pipeline
-        .admit(authentication, Authenticator.Effect.SOME, audit)
+        .checkReplay(authentication, Authenticator.ReplayEffect.SOME, audit)
         .thenApply(first -> caller);
   }
 
@@ -171,7 +174,7 @@ record RestAuthenticator(
         given
             .accessKeyId()
             .orElseThrow(() -> RefusedException.invalid("accessKeyId", "is missing"));
-    audit.claims(id);
+    audit.setClaimedKey(id);
     String secret = given.accessKeySecret().orElse("");
     if (secret.isEmpty()) {
       throw RefusedException.invalid("accessKeySecret", "must not be empty");
@@ -195,7 +198,7 @@ record RestAuthenticator(
     boolean isSigned = caller.authentication().flatMap(Authentication::signed).isPresent();
     if (isSigned && !authenticator.bodyMatches(head.signed(), body)) {
       throw new RefusedException(
-          Reason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
+          RefusalReason.UNAUTHENTICATED, "x-acs-content-sha256", "is not the body's SHA-256");
     }
   }
 
@@ -206,7 +209,7 @@ record RestAuthenticator(
   void requireStillAccepted(Caller caller) {
     if (!isStillAccepted(caller)) {
       throw new RefusedException(
-          Reason.UNAUTHENTICATED, "authorization", "ended before the whole request arrived");
+          RefusalReason.UNAUTHENTICATED, "authorization", "ended before the whole request arrived");
     }
   }
 

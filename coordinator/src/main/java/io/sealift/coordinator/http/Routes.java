@@ -6,8 +6,8 @@ import io.sealift.coordinator.http.EndpointHandler.EndpointSpec;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.api.ApiRoute;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -69,7 +69,8 @@ public final class Routes {
   }
 
   /** Adds a signed GET. Its query parameters are the components of these records. */
-  public Routes get(ApiRoute<?, ?> route, Function<Call, Response> endpoint, Class<?>... query) {
+  public Routes get(
+      ApiRoute<?, ?> route, Function<RestCall, Response> endpoint, Class<?>... query) {
     return getLater(route, atOnce(endpoint), query);
   }
 
@@ -131,7 +132,7 @@ public final class Routes {
     return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
-  public Routes open(ApiRoute<?, ?> route, Function<Call, Response> endpoint) {
+  public Routes open(ApiRoute<?, ?> route, Function<RestCall, Response> endpoint) {
     return openLater(route, atOnce(endpoint));
   }
 
@@ -140,7 +141,7 @@ public final class Routes {
     return add(route, Access.OPEN, 0, Set.of(), endpoint);
   }
 
-  private static RouteHandler atOnce(Function<Call, Response> endpoint) {
+  private static RouteHandler atOnce(Function<RestCall, Response> endpoint) {
     return call -> CompletableFuture.completedFuture(endpoint.apply(call));
   }
 
@@ -189,20 +190,22 @@ public final class Routes {
   private void wrongMethod(RoutingContext routing, List<String> allowed) {
     String names = String.join(", ", allowed);
     routing.response().putHeader("allow", names);
-    endpoints.refuse(routing.request(), Refusal.of(Reason.METHOD_NOT_ALLOWED, "method", names));
+    endpoints.refuse(
+        routing.request(), Refusal.of(RefusalReason.METHOD_NOT_ALLOWED, "method", names));
   }
 
   private void failed(RoutingContext routing) {
     if (routing.statusCode() == 400) {
       endpoints.refuse(
           routing.request(),
-          Refusal.of(Reason.INVALID, "request", "its host or its path is malformed"));
+          Refusal.of(RefusalReason.INVALID, "request", "its host or its path is malformed"));
     } else if (routing.failure() != null) {
       LOGGER.atError().setCause(routing.failure()).log("request failed with an unexpected error");
-      endpoints.refuse(routing.request(), Refusal.of(Reason.INTERNAL, "server", "internal error"));
+      endpoints.refuse(
+          routing.request(), Refusal.of(RefusalReason.INTERNAL, "server", "internal error"));
     } else {
       endpoints.refuse(
-          routing.request(), Refusal.of(Reason.NOT_FOUND, "path", "there is no such path"));
+          routing.request(), Refusal.of(RefusalReason.NOT_FOUND, "path", "there is no such path"));
     }
   }
 }

@@ -76,11 +76,11 @@ final class BackupChecks {
         .region()
         .map(
             region ->
-                Causes.in(region, codes)
+                RootCauses.in(region, codes)
                     .or(
-                        Causes.in(
+                        RootCauses.in(
                             region, ProblemCode.KEYS_UNAVAILABLE, ProblemCode.KEY_RING_MISSING)))
-        .orElse(Causes.NONE);
+        .orElse(RootCauses.NONE);
   }
 
   /**
@@ -95,7 +95,7 @@ final class BackupChecks {
       branches.forEach(
           branch ->
               unsent.causedBy(
-                  Causes.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
+                  RootCauses.in(branch, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
     if (headOffice.state().is(BackupState.LOCAL)) {

@@ -6,17 +6,17 @@ import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.RegionReader;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.schedule.SteadyClock;
-import io.sealift.security.tls.Expiry;
+import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.security.tls.CertificateExpiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -34,7 +34,7 @@ import java.util.Set;
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
 
-  private static final InstantSource STEADY = new SteadyClock();
+  private static final InstantSource STEADY = new MonotonicClock();
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
   private ClusterChecks() {}
@@ -67,8 +67,8 @@ final class ClusterChecks {
                   // The coordinator's jump explains the skew only if the two cancel out.
                   .causedBy(
                       isLarge(error.plus(jump))
-                          ? Causes.NONE
-                          : Causes.any(ProblemCode.CLOCK_JUMPED)));
+                          ? RootCauses.NONE
+                          : RootCauses.any(ProblemCode.CLOCK_JUMPED)));
           break;
         }
       }
@@ -86,7 +86,7 @@ final class ClusterChecks {
   }
 
   static void restore(ClusterState state, List<Finding> found) {
-    Optional<Instant> unconfirmed = HeldName.waitingSince(state);
+    Optional<Instant> unconfirmed = UnconfirmedImageName.waitingSince(state);
     if (unconfirmed.isPresent()) {
       String message =
           Restore.unconfirmedLoss(state)
@@ -109,7 +109,7 @@ final class ClusterChecks {
     }
     List<String> held =
         state.regions().stream()
-            .filter(region -> Restore.holds(state, region))
+            .filter(region -> Restore.awaitsComparison(state, region))
             .map(RegionId::value)
             .toList();
     if (!held.isEmpty()) {
@@ -123,7 +123,7 @@ final class ClusterChecks {
               .detail(message)
               .since(Restore.of(state).orElseThrow().at())
               .warning();
-      held.forEach(region -> finding.causedBy(Causes.outageOf(new RegionId(region))));
+      held.forEach(region -> finding.causedBy(RootCauses.outageOf(new RegionId(region))));
       found.add(finding);
     }
   }
@@ -166,7 +166,7 @@ final class ClusterChecks {
         "The certificate of %s %s. %s"
             .formatted(
                 certificate.holder(),
-                Expiry.words(certificate.expiresAt(), now),
+                CertificateExpiry.describe(certificate.expiresAt(), now),
                 certificate.renews()
                     ? "It was not renewed: check that the process runs, and search the logs for"
                         + " 'certificate'."
@@ -183,14 +183,14 @@ final class ClusterChecks {
       if (certificate.region().isPresent() || watched.holder() == Holder.BROKER) {
         finding.cuttingOff();
       } else if (watched.holder() == Holder.API) {
-        finding.causedBy(Causes.any(ProblemCode.CERTIFICATE_UNUSABLE));
+        finding.causedBy(RootCauses.any(ProblemCode.CERTIFICATE_UNUSABLE));
       }
     } else {
       finding.since(certificate.warnsFrom());
       if (certificate.renews()) {
         certificate
             .region()
-            .ifPresent(region -> finding.causedBy(Causes.in(region, ProblemCode.NO_AGENT)));
+            .ifPresent(region -> finding.causedBy(RootCauses.in(region, ProblemCode.NO_AGENT)));
       }
     }
     certificate.region().ifPresent(finding::in);
@@ -204,13 +204,13 @@ final class ClusterChecks {
     return finding;
   }
 
-  private record Closed(RegionId source, RegionId target, String why) {}
+  private record ClosedLink(RegionId source, RegionId target, String why) {}
 
   /**
    * A closed link is a problem only while a copy waits for it: a site behind NAT is always closed.
    */
   static void links(ClusterState state, RegionReader regions, Instant now, List<Finding> found) {
-    Map<Closed, Set<AccountId>> waiting = new LinkedHashMap<>();
+    Map<ClosedLink, Set<AccountId>> waiting = new LinkedHashMap<>();
     for (TargetCopy copy : state.work().openTargets()) {
       copy.fetchesFrom(state)
           .flatMap(
@@ -219,7 +219,7 @@ final class ClusterChecks {
                       .agents()
                       .links()
                       .whyClosed(source, copy.region(), now)
-                      .map(why -> new Closed(source, copy.region(), why)))
+                      .map(why -> new ClosedLink(source, copy.region(), why)))
           // Blocks may arrive although the last probe has failed.
           .filter(link -> regions.progress().of(state, copy, now).bytesPerSecond().isEmpty())
           .ifPresent(
@@ -232,7 +232,7 @@ final class ClusterChecks {
   }
 
   /** Describes a closed link. Suggests a hub only if some region can reach the source. */
-  private static Finding closedLink(Closed link, Set<AccountId> owners, boolean isReached) {
+  private static Finding closedLink(ClosedLink link, Set<AccountId> owners, boolean isReached) {
     String message =
         "Copies wait, because %s. Open that port or repair the path, or %s."
             .formatted(
@@ -244,8 +244,8 @@ final class ClusterChecks {
             "%s cannot reach %s".formatted(link.target(), link.source()))
         .detail(message)
         .causedBy(
-            Causes.in(link.source(), ProblemCode.NO_AGENT)
-                .or(Causes.in(link.target(), ProblemCode.NO_AGENT)))
+            RootCauses.in(link.source(), ProblemCode.NO_AGENT)
+                .or(RootCauses.in(link.target(), ProblemCode.NO_AGENT)))
         .in(link.target())
         .remedy(
             isReached

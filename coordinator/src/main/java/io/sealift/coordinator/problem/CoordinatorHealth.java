@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 
 /** Whether this coordinator and its Kafka work. Every caller sees these problems. Thread-safe. */
 public final class CoordinatorHealth {
-  /** How long the coordinator may be not ready without a problem. A failover or a new region takes less time. */
+  /**
+   * How long the coordinator may be not ready without a problem. A failover or a new region takes
+   * less time.
+   */
   private static final Duration DISTURBANCE = Duration.ofSeconds(30);
 
   private static final String CHANGES = "the last change";
@@ -34,7 +37,10 @@ public final class CoordinatorHealth {
     this.shortage = shortage;
   }
 
-  /** Returns why the coordinator cannot take requests. A nearly full Kafka disk does not count, because users must still be able to delete. */
+  /**
+   * Returns why the coordinator cannot take requests. A nearly full Kafka disk does not count,
+   * because users must still be able to delete.
+   */
   public Optional<String> whyNotReady() {
     return failure.get().or(kafka::problem);
   }
@@ -58,7 +64,7 @@ public final class CoordinatorHealth {
   synchronized void check(Instant now, List<Finding> found) {
     Optional<String> reason = whyNotReady();
     notReadySince = reason.isPresent() ? Optional.of(notReadySince.orElse(now)) : Optional.empty();
-    Predicate<Finding> causes = Causes.any(ProblemCode.KAFKA_DISK_FULL).or(Finding::cutsOffAll);
+    Predicate<Finding> causes = RootCauses.any(ProblemCode.KAFKA_DISK_FULL).or(Finding::cutsOffAll);
     if (kafka.isUnreachable()) {
       found.add(
           0,
@@ -75,7 +81,7 @@ public final class CoordinatorHealth {
               .detail(
                   "The reason: %s. Run 'sealift doctor' on its machine.".formatted(reason.get()))
               .since(notReadySince.get())
-              .causedBy(failure.get().isPresent() ? Causes.NONE : causes));
+              .causedBy(failure.get().isPresent() ? RootCauses.NONE : causes));
     }
     shortage
         .get()

@@ -5,11 +5,11 @@ import io.sealift.coordinator.account.Permissions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.Problem.Severity;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * A problem as a check reports it, with the callers that may see it. Unless the check says
- * otherwise, it needs a person, and only administrators see it. Guarded by its {@link ProblemList}.
+ * otherwise, it needs a person, and only administrators see it. Guarded by its {@link
+ * ProblemMonitor}.
  */
 final class Finding {
   final ProblemCode code;
@@ -82,13 +83,17 @@ final class Finding {
     return parts;
   }
 
-  /** Sets a text that replaces the message and the detail when this finding is listed under a cause. */
+  /**
+   * Sets a text that replaces the message and the detail when this finding is listed under a cause.
+   */
   Finding wordedBelow(Function<Finding, Optional<String>> byCause) {
     wording = byCause;
     return this;
   }
 
-  /** Marks this finding as cutting off the agents of its region, or all agents if it has no region. */
+  /**
+   * Marks this finding as cutting off the agents of its region, or all agents if it has no region.
+   */
   Finding cuttingOff() {
     cutsOff = true;
     return this;
@@ -117,7 +122,10 @@ final class Finding {
     return this;
   }
 
-  /** Fixes the start time, for a later stage of a problem, such as a certificate that has now expired. */
+  /**
+   * Fixes the start time, for a later stage of a problem, such as a certificate that has now
+   * expired.
+   */
   Finding exactlySince(Instant time) {
     since = time;
     isDated = true;
@@ -154,9 +162,12 @@ final class Finding {
         || (audience.test(caller) && !(caller.onlySeeds() && owner.isPresent()));
   }
 
-  /** Returns the problem as this caller sees it. It is at least as urgent as its consequences, which are sorted by urgency. */
+  /**
+   * Returns the problem as this caller sees it. It is at least as urgent as its consequences, which
+   * are sorted by urgency.
+   */
   Problem seenBy(Identity caller, List<Finding> consequences) {
-    String headline = Headline.fitted(message);
+    String headline = HeadlineShortener.fitted(message);
     String whole =
         (headline.equals(message) ? "" : message + ". ")
             + detail
@@ -164,12 +175,12 @@ final class Finding {
     boolean isUrgent = consequences.stream().anyMatch(one -> one.severity == Severity.NEEDS_PERSON);
     AccountId account = owner.orElse(caller.account());
     boolean isOwn = account.equals(caller.account());
-String printable = ForeignText.printable(whole.strip());
+    String printable = TextSanitizer.printable(whole.strip());
     return new Problem(
         code.name(),
         subject,
-        Open.of(isUrgent ? Severity.NEEDS_PERSON : severity),
-        ForeignText.printable(headline),
+        OpenEnum.of(isUrgent ? Severity.NEEDS_PERSON : severity),
+        TextSanitizer.printable(headline),
         printable.isEmpty() ? Optional.empty() : Optional.of(printable),
         since,
         until,

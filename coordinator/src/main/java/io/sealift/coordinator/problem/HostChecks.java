@@ -1,12 +1,12 @@
 package io.sealift.coordinator.problem;
 
 import io.sealift.coordinator.query.FollowerStates;
-import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.FollowApi.FollowerState;
@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The problems of hosts that follow an image. Guarded by its {@link ProblemList}. */
+/** The problems of hosts that follow an image. Guarded by its {@link ProblemMonitor}. */
 final class HostChecks {
   /** How long a host may lag: enough for its next pass, its export and the platform's import. */
   private static final Duration ALLOWED = Duration.ofHours(1);
@@ -35,11 +35,11 @@ final class HostChecks {
 
   /** Adds one problem for each kind, account and image, so that thirty hosts fill no page. */
   void check(ClusterState state, List<Finding> found) {
-    Map<List<Object>, List<Follower>> unknown = new LinkedHashMap<>();
+    Map<List<Object>, List<FollowingHost>> unknown = new LinkedHashMap<>();
     Map<String, Instant> behind = new HashMap<>();
-    Map<List<Object>, List<Follower>> groups = new LinkedHashMap<>();
-    for (Follower host : state.all(Follower.class, Follower.KIND)) {
-      if (new NamedVersions(state, host.nameId(), host.account())
+    Map<List<Object>, List<FollowingHost>> groups = new LinkedHashMap<>();
+    for (FollowingHost host : state.all(FollowingHost.class, FollowingHost.KIND)) {
+      if (new ImageVersions(state, host.nameId(), host.account())
           .newestFirst()
           .findAny()
           .isEmpty()) {
@@ -66,7 +66,7 @@ final class HostChecks {
                 List.of(now == FollowerState.SILENT, host.account(), host.nameId()),
                 any -> new ArrayList<>())
             .add(host);
-      } else if (isAbsent && found.stream().anyMatch(Causes.in(region, ProblemCode.NO_AGENT))) {
+      } else if (isAbsent && found.stream().anyMatch(RootCauses.in(region, ProblemCode.NO_AGENT))) {
         unknown
             .computeIfAbsent(
                 List.of(region, host.account(), host.nameId()), any -> new ArrayList<>())
@@ -79,8 +79,8 @@ final class HostChecks {
     checkWithdrawn(state, found);
   }
 
-  private static Finding unknown(List<Follower> hosts) {
-    Follower first = hosts.get(0);
+  private static Finding unknown(List<FollowingHost> hosts) {
+    FollowingHost first = hosts.get(0);
     RegionId region = first.report().region();
     String subject = "%s/%s/%s".formatted(first.account(), imageOf(first), region);
     String message = "The version of %s on %s is unknown".formatted(imageOf(first), briefly(hosts));
@@ -88,12 +88,12 @@ final class HostChecks {
         new Finding(ProblemCode.HOST_UNKNOWN, subject, message)
             .in(region)
             .warning()
-            .causedBy(Causes.in(region, ProblemCode.NO_AGENT))
+            .causedBy(RootCauses.in(region, ProblemCode.NO_AGENT))
             .wordedBelow(any -> Optional.of(message)),
         hosts);
   }
 
-  private static String briefly(List<Follower> hosts) {
+  private static String briefly(List<FollowingHost> hosts) {
     return hosts.size() > 1 ? hosts.size() + " hosts" : "host " + hosts.get(0).report().host();
   }
 
@@ -102,11 +102,11 @@ final class HostChecks {
    * could hide them by going silent.
    */
   private static void checkWithdrawn(ClusterState state, List<Finding> found) {
-    state.all(Follower.class, Follower.KIND).stream()
+    state.all(FollowingHost.class, FollowingHost.KIND).stream()
         .filter(host -> FollowerStates.hasWithdrawn(state, host))
         .filter(
             host ->
-                new NamedVersions(state, host.nameId(), host.account())
+                new ImageVersions(state, host.nameId(), host.account())
                     .newestFirst()
                     .findAny()
                     .isPresent())
@@ -119,8 +119,8 @@ final class HostChecks {
         .forEach(hosts -> found.add(withdrawn(state, hosts)));
   }
 
-  private static Finding withdrawn(ClusterState state, List<Follower> hosts) {
-    Follower first = hosts.get(0);
+  private static Finding withdrawn(ClusterState state, List<FollowingHost> hosts) {
+    FollowingHost first = hosts.get(0);
     HostReport report = first.report();
     String image = imageOf(first);
     String message =
@@ -141,12 +141,12 @@ final class HostChecks {
         hosts);
   }
 
-  static String imageOf(Follower host) {
-    NameId nameId = host.nameId();
+  static String imageOf(FollowingHost host) {
+    ImageNameId nameId = host.nameId();
     return nameId.account().equals(host.account()) ? nameId.name() : nameId.toString();
   }
 
-  private static String who(HostReport report, List<Follower> hosts) {
+  private static String who(HostReport report, List<FollowingHost> hosts) {
     return "Host %s in %s%s"
         .formatted(
             report.host(),
@@ -154,12 +154,12 @@ final class HostChecks {
             hosts.size() > 1 ? " (and %d more)".formatted(hosts.size() - 1) : "");
   }
 
-  private static Finding finding(ClusterState state, List<Follower> hosts) {
-    Optional<Follower> lacking =
+  private static Finding finding(ClusterState state, List<FollowingHost> hosts) {
+    Optional<FollowingHost> lacking =
         hosts.stream()
             .filter(host -> FollowerStates.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
-    Follower first = lacking.orElse(hosts.get(0));
+    FollowingHost first = lacking.orElse(hosts.get(0));
     HostReport report = first.report();
     String image = imageOf(first);
     String who = who(report, hosts);
@@ -178,8 +178,8 @@ final class HostChecks {
               // An unconfirmed restore explains the silence: it suspends the hosts' access keys.
               .causedBy(
                   Restore.isUnconfirmed(state)
-                      ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
-                      : Causes.NONE)
+                      ? RootCauses.any(ProblemCode.RESTORE_UNCONFIRMED)
+                      : RootCauses.NONE)
               .remedy(gone.remedy("if the host is gone"));
     } else {
       String message =
@@ -206,7 +206,7 @@ final class HostChecks {
       for (RegionId region :
           hosts.stream().map(host -> host.report().region()).distinct().toList()) {
         finding.causedBy(
-            Causes.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
+            RootCauses.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
       }
       // Only a warning if no host is behind: they fail, but have missed no version yet.
       finding = lacking.isPresent() ? finding : finding.warning();
@@ -214,9 +214,9 @@ final class HostChecks {
     return forTheirAccount(finding, hosts);
   }
 
-  private static Finding forTheirAccount(Finding finding, List<Follower> hosts) {
-    Follower first = hosts.get(0);
-    NameId nameId = first.nameId();
+  private static Finding forTheirAccount(Finding finding, List<FollowingHost> hosts) {
+    FollowingHost first = hosts.get(0);
+    ImageNameId nameId = first.nameId();
     String image = imageOf(first);
     return finding
         .ownedBy(

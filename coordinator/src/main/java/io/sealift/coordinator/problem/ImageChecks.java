@@ -4,15 +4,15 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
-import io.sealift.model.Counted;
+import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RegionJson;
@@ -52,7 +52,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
 
   private Finding damaged(RegionId region, AccountId owner, List<Snapshot> disks) {
     List<Image> images = state.images().ownedBy(owner::equals, region, ImageStatus.DAMAGED);
-    String what = Counted.of(disks.size(), "damaged disk");
+    String what = Plurals.of(disks.size(), "damaged disk");
     Finding finding = owned(ProblemCode.DISKS_DAMAGED, region, owner, what, images);
     disks.forEach(disk -> disk.damage().ifPresent(damage -> finding.since(damage.since())));
     if (!images.isEmpty()) {
@@ -65,8 +65,8 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
 
   /** Lists one problem for each owner and accused region. */
   void faultySources(List<Finding> found) {
-    Map<String, List<Mismatch>> groups = new TreeMap<>();
-    for (Mismatch report : state.all(Mismatch.class, Mismatch.KIND)) {
+    Map<String, List<DigestMismatch>> groups = new TreeMap<>();
+    for (DigestMismatch report : state.all(DigestMismatch.class, DigestMismatch.KIND)) {
       state
           .snapshot(report.snapshotId())
           .map(disk -> disk.account() + "/" + disk.region())
@@ -75,10 +75,10 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     groups.values().forEach(reports -> found.add(faulty(reports)));
   }
 
-  private Finding faulty(List<Mismatch> reports) {
+  private Finding faulty(List<DigestMismatch> reports) {
     List<Snapshot> disks =
         reports.stream()
-            .map(Mismatch::snapshotId)
+            .map(DigestMismatch::snapshotId)
             .distinct()
             .flatMap(id -> state.snapshot(id).stream())
             .toList();
@@ -86,20 +86,20 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     RegionId region = disks.get(0).region();
     List<Image> images =
         disks.stream()
-            .flatMap(disk -> state.images().madeOf(disk.snapshotId()).stream())
+            .flatMap(disk -> state.images().usingSnapshot(disk.snapshotId()).stream())
             .distinct()
             .flatMap(id -> state.image(id).stream())
             .toList();
     // The owner must not learn the access keys of other accounts.
     List<String> reporters =
         reports.stream()
-            .map(Mismatch::reporter)
+            .map(DigestMismatch::reporter)
             .map(who -> who.account().equals(owner) ? who.name() : "account " + who.account())
             .distinct()
             .toList();
     String what =
         "%s from which %s got wrong bytes"
-            .formatted(Counted.of(disks.size(), "disk"), some(reporters.stream()));
+            .formatted(Plurals.of(disks.size(), "disk"), some(reporters.stream()));
     Finding finding = owned(ProblemCode.SOURCE_FAULTY, region, owner, what, images);
     reports.forEach(report -> finding.since(report.since()));
     if (!images.isEmpty()) {
@@ -134,7 +134,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     Version version = Version.of(state, lost.version());
     return !version.has(Version.Status.WITHDRAWN)
         && !version.expiredAt().containsKey(lost.region())
-        && new NamedVersions(state, version.id().nameId())
+        && new ImageVersions(state, version.id().nameId())
             .images(version.id())
             .noneMatch(
                 other ->
@@ -143,13 +143,13 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
   }
 
   private Finding lost(RegionId region, AccountId owner, List<Image> images) {
-    String what = Counted.of(images.size(), "lost image");
+    String what = Plurals.of(images.size(), "lost image");
     Image first = images.get(0);
     return owned(ProblemCode.IMAGES_LOST, region, owner, what, images).remedy(remedyFor(first));
   }
 
   private Remedy remedyFor(Image lost) {
-    NamedVersions named = new NamedVersions(state, lost.version().nameId());
+    ImageVersions named = new ImageVersions(state, lost.version().nameId());
     List<Image> sources = named.images(lost.version()).filter(named::isUsable).toList();
     if (sources.isEmpty()) {
       return Remedy.of(
@@ -182,9 +182,9 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     String what =
         "%s (%s) that Vault does not protect yet"
             .formatted(
-                Counted.of(
+                Plurals.of(
                     state.protection().unprotectedImages(region, owner::equals), "older image"),
-                Counted.of(disks, "disk"));
+                Plurals.of(disks, "disk"));
     List<Image> some = state.protection().someUnprotected(region, owner::equals, MOST_NAMED + 1);
     return Optional.of(
         owned(ProblemCode.IMAGES_UNPROTECTED, region, owner, what, some)

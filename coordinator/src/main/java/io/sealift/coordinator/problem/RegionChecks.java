@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
-import io.sealift.coordinator.query.RegionViews;
+import io.sealift.coordinator.progress.ViewSyncTracker;
+import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
@@ -40,7 +40,7 @@ record RegionChecks(
 
   void run(LiveAgents agents, Instant now) {
     Optional<WriteProblem> unwritable =
-        RegionViews.writeProblem(agents.aliveIn(region.region(), now));
+        RegionJsonMapper.writeProblem(agents.aliveIn(region.region(), now));
     store(unwritable);
     keys();
     if (region.agents() == 0) {
@@ -48,16 +48,16 @@ record RegionChecks(
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
     // Pending key withdrawals also count as lag. The view lacks them until the site's ring changes.
-    Optional<KnownViews.Behind> lag =
+    Optional<ViewSyncTracker.SiteLag> lag =
         Stream.concat(
                 agents.views().behind(region.region(), now).stream(),
                 state.work().keyChangesIn(region.region()).stream()
                     .filter(RegionChecks::withdrawsKey)
                     .map(
                         change ->
-                            new KnownViews.Behind(
+                            new ViewSyncTracker.SiteLag(
                                 "it has not disabled a key yet", change.createdAt())))
-            .min(Comparator.comparing(KnownViews.Behind::since))
+            .min(Comparator.comparing(ViewSyncTracker.SiteLag::since))
             .filter(behind -> behind.since().plus(PROPAGATION).isBefore(now));
     unwritable.ifPresent(this::cannotWrite);
     lag.ifPresent(this::behind);
@@ -95,14 +95,14 @@ record RegionChecks(
     return operation.kind() instanceof Operation.KeyChange change && change.action().withdraws();
   }
 
-  private void behind(KnownViews.Behind behind) {
+  private void behind(ViewSyncTracker.SiteLag behind) {
     add(ProblemCode.SITE_BEHIND, "%s is behind")
         .detail(
             ("The reason: %s. Until it catches up, releases, rollbacks and disabled keys do not"
                     + " reach its hosts.")
                 .formatted(behind.reason()))
         .causedBy(
-            Causes.in(
+            RootCauses.in(
                     region.region(),
                     ProblemCode.NO_AGENT,
                     ProblemCode.SITE_CANNOT_WRITE,
@@ -111,12 +111,12 @@ record RegionChecks(
                 .or(Finding::cutsOffAll)
                 .or(
                     Restore.isUnconfirmed(state)
-                        ? Causes.any(ProblemCode.RESTORE_UNCONFIRMED)
-                        : Causes.NONE)
+                        ? RootCauses.any(ProblemCode.RESTORE_UNCONFIRMED)
+                        : RootCauses.NONE)
                 .or(
-                    Restore.holds(state, region.region())
-                        ? Causes.any(ProblemCode.RESTORE_COMPARING)
-                        : Causes.NONE))
+                    Restore.awaitsComparison(state, region.region())
+                        ? RootCauses.any(ProblemCode.RESTORE_COMPARING)
+                        : RootCauses.NONE))
         .wordedBelow(
             cause ->
                 region.agents() == 0
@@ -215,8 +215,8 @@ record RegionChecks(
           .causedBy(
               unwritable
                   .filter(problem -> problem.target() == WriteProblem.Target.STORE)
-                  .map(any -> Causes.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
-                  .orElse(Causes.NONE))
+                  .map(any -> RootCauses.in(region.region(), ProblemCode.SITE_CANNOT_WRITE))
+                  .orElse(RootCauses.NONE))
           .warning();
     }
   }

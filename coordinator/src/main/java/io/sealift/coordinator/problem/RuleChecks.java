@@ -4,19 +4,19 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.NameReader;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeptVersions;
-import io.sealift.coordinator.rules.RuleCopies;
-import io.sealift.coordinator.rules.RuleCopies.Blocked;
+import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Remedy;
@@ -38,8 +38,9 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   /**
    * Names the newest version that needs a user, a release that is held up, and an unsigned version.
    */
-  Optional<List<Finding>> check(NamedVersions named, KeptVersions kept) {
-    RuleCopies copies = NameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
+  Optional<List<Finding>> check(ImageVersions named, RetainedVersions kept) {
+    ReplicationPlanner copies =
+        NameReader.copies(named, named.rule().orElseThrow(), policy, agents, now);
     List<Finding> found = new ArrayList<>();
     for (VersionId version : kept.wanted().stream().sorted(Comparator.reverseOrder()).toList()) {
       var stuck = copies.stuckRegions(version, kept.awaited(version));
@@ -57,7 +58,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 
-  private Optional<Finding> blockedRelease(VersionId version, RuleCopies copies) {
+  private Optional<Finding> blockedRelease(VersionId version, ReplicationPlanner copies) {
     List<RegionId> lacking =
         copies.named().lacking(version, AwaitedRegions.of(state, copies.rule()));
     Map<RegionId, Blocked> late = new TreeMap<>();
@@ -70,7 +71,10 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
             ? Optional.of(new Blocked("each region that has it is offline", false))
             : Optional.empty();
     for (RegionId region : lacking) {
-      copies.holdUp(version, region).or(() -> noSource).ifPresent(why -> late.put(region, why));
+      copies
+          .releaseBlocker(version, region)
+          .or(() -> noSource)
+          .ifPresent(why -> late.put(region, why));
     }
     late.keySet().removeAll(copies.stuckRegions(version, List.copyOf(late.keySet())).keySet());
     if (late.isEmpty()) {
@@ -94,12 +98,13 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     return Optional.of(finding);
   }
 
-  private Predicate<Finding> whyLate(VersionId version, RegionId region, RuleCopies copies) {
+  private Predicate<Finding> whyLate(
+      VersionId version, RegionId region, ReplicationPlanner copies) {
     if (copies.absence(version, region).isPresent()) {
-      return anyOf(route(region).map(hop -> Causes.in(hop, ProblemCode.NO_AGENT)));
+      return anyOf(route(region).map(hop -> RootCauses.in(hop, ProblemCode.NO_AGENT)));
     }
     if (copies.switchedOff(region).isPresent()) {
-      return Causes.NONE;
+      return RootCauses.NONE;
     }
     List<RegionId> sources = holders(version, copies.named());
     boolean hasNoOther = sources.size() == 1 || copies.sources(version).isEmpty();
@@ -107,45 +112,51 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
             route(region)
                 .map(
                     hop ->
-                        Causes.outageOf(hop)
+                        RootCauses.outageOf(hop)
                             .or(
-                                Causes.in(
+                                RootCauses.in(
                                     hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
-        .or(hasNoOther ? anyOf(sources.stream().map(Causes::outageOf)) : Causes.NONE)
-        .or(Restore.holds(state, region) ? Causes.any(ProblemCode.RESTORE_COMPARING) : Causes.NONE);
+        .or(hasNoOther ? anyOf(sources.stream().map(RootCauses::outageOf)) : RootCauses.NONE)
+        .or(
+            Restore.awaitsComparison(state, region)
+                ? RootCauses.any(ProblemCode.RESTORE_COMPARING)
+                : RootCauses.NONE);
   }
 
   /**
    * Describes a rule that needs a user. An offline site is never its cause, because the rule stays
    * stuck when the site returns.
    */
-  private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, NamedVersions named) {
+  private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, ImageVersions named) {
     Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
     Finding finding =
         ofRule(ProblemCode.RULE_STUCK, "cannot reach", version, stuck)
             .remedy(stuck.values().iterator().next().remedy().orElse(seeAll));
     for (RegionId region : stuck.keySet()) {
       Optional<Image> there =
-          named.in(version, region).filter(image -> !NamedVersions.isVacant(image));
+          named.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
       boolean lacksKey =
           there.stream()
               .flatMap(image -> image.disks(state))
-              .anyMatch(disk -> Unusable.lacksKey(state, disk));
+              .anyMatch(disk -> UnusableReason.lacksKey(state, disk));
       finding.causedBy(
           there.isEmpty()
               ? anyOf(
                   route(region)
                       .map(
                           hop ->
-                              Causes.in(
+                              RootCauses.in(
                                   hop, ProblemCode.KEY_RING_MISSING, ProblemCode.STORE_UNKNOWN)))
-              : Causes.in(region, ProblemCode.KEY_RING_MISSING)
-                  .or(lacksKey ? Causes.in(region, ProblemCode.KEY_RING_OUTDATED) : Causes.NONE));
+              : RootCauses.in(region, ProblemCode.KEY_RING_MISSING)
+                  .or(
+                      lacksKey
+                          ? RootCauses.in(region, ProblemCode.KEY_RING_OUTDATED)
+                          : RootCauses.NONE));
     }
     return finding;
   }
 
-  private static List<RegionId> holders(VersionId version, NamedVersions named) {
+  private static List<RegionId> holders(VersionId version, ImageVersions named) {
     return named
         .images(version)
         .filter(image -> image.status() == ImageStatus.AVAILABLE)
@@ -161,12 +172,12 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   }
 
   private static Predicate<Finding> anyOf(Stream<Predicate<Finding>> causes) {
-    return causes.reduce(Causes.NONE, Predicate::or);
+    return causes.reduce(RootCauses.NONE, Predicate::or);
   }
 
   private Finding ofRule(
       ProblemCode code, String verb, VersionId version, Map<RegionId, Blocked> stuck) {
-    NameId nameId = version.nameId();
+    ImageNameId nameId = version.nameId();
     String where =
         stuck.size() > 1 ? stuck.size() + " regions" : stuck.keySet().iterator().next().value();
     // Offline sites come last, because they have their own problems.

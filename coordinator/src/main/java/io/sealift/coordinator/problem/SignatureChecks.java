@@ -1,8 +1,8 @@
 package io.sealift.coordinator.problem;
 
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;
@@ -13,8 +13,8 @@ final class SignatureChecks {
   private SignatureChecks() {}
 
   /** Returns the name's most urgent signature problem. The name must have a rule. */
-  static Optional<Finding> of(NamedVersions named) {
-    NameId id = named.id();
+  static Optional<Finding> of(ImageVersions named) {
+    ImageNameId id = named.id();
     return refused(named)
         .or(() -> latest(named))
         .map(
@@ -33,7 +33,7 @@ final class SignatureChecks {
    * its access key is stolen. So releasing a later version does not end this problem, but disabling
    * that access key does.
    */
-  private static Optional<Finding> refused(NamedVersions named) {
+  private static Optional<Finding> refused(ImageVersions named) {
     List<Version> unsigned =
         named
             .newestFirst()
@@ -86,7 +86,7 @@ final class SignatureChecks {
    * Reports an unsigned latest version. It was released before the rule had its present keys, and a
    * rollback may have returned to it.
    */
-  private static Optional<Finding> latest(NamedVersions named) {
+  private static Optional<Finding> latest(ImageVersions named) {
     return named
         .latest()
         .filter(named::lacksSignature)

@@ -8,14 +8,14 @@ import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.tls.MachineTrust;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.security.tls.SystemTrustStore;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -47,9 +47,12 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
   private static final Pattern URL =
       Pattern.compile("(https?://[^/?#@]{1,255})([/?][!-~]{0,2000})?");
 
-/** Creates a webhook record with its URL sealed.
- * @throws RefusedException with {@code INVALID} unless it is an HTTP or HTTPS URL without user and password
- */
+  /**
+   * Creates a webhook record with its URL sealed.
+   *
+   * @throws RefusedException with {@code INVALID} unless it is an HTTP or HTTPS URL without user
+   *     and password
+   */
   public Webhook create(String url) {
     Matcher parts = URL.matcher(url);
     try {
@@ -64,7 +67,9 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     throw RefusedException.invalid("url", "must be http(s)://HOST/PATH, without user or password");
   }
 
-  /** Posts the events to the webhook. Completes with the reason of a failure, or empty on success. */
+  /**
+   * Posts the events to the webhook. Completes with the reason of a failure, or empty on success.
+   */
   public CompletableFuture<Optional<String>> post(Webhook hook, List<Event> events) {
     Optional<URI> url = sealer.unseal(hook.webhookId(), hook.sealedUrl()).map(URI::create);
     if (url.isEmpty()) {
@@ -74,8 +79,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     String body = StrictJson.text(Map.of("text", text(events), "events", events));
     return send(url.get(), body)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .thenApply(HttpAnswer::status)
-        .thenApply(status -> status / 100 == 2 ? Optional.<String>empty() : Optional.of("HTTP status " + status))
+        .thenApply(BufferedResponse::status)
+        .thenApply(
+            status ->
+                status / 100 == 2 ? Optional.<String>empty() : Optional.of("HTTP status " + status))
         // The exception's own message may repeat the URL.
         .exceptionally(
             e -> Optional.of(e.getCause() instanceof SSLException ? tlsFailure() : "no answer"));
@@ -83,14 +90,14 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
 
   private static String tlsFailure() {
     try {
-      var unused = MachineTrust.ofProcess().authorities();
+      var unused = SystemTrustStore.ofProcess().authorities();
       return "TLS failed";
     } catch (IOException e) {
       return "TLS failed: the head office trusts no authority";
     }
   }
 
-  private static CompletableFuture<HttpAnswer> send(URI url, String body) {
+  private static CompletableFuture<BufferedResponse> send(URI url, String body) {
     try {
       var server = HttpTarget.of(url, Optional.empty(), Proxies.NONE);
       return new HttpCall("POST", url, Map.of("content-type", "application/json"), server, TIMEOUT)
@@ -100,11 +107,13 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
     }
   }
 
-  /** Shortens a problem for a webhook, and removes untrusted text of sites and hosts, because no escaping is safe for every chat's markup. {@code sealift status} still shows that text.
+  /**
+   * Shortens a problem for a webhook, and removes untrusted text of sites and hosts, because no
+   * escaping is safe for every chat's markup. {@code sealift status} still shows that text.
    */
   static Problem brief(Problem problem) {
     return problem
-        .withDetail(problem.detail().map(Quotation::leftOut))
+        .withDetail(problem.detail().map(UntrustedText::withoutQuotedText))
         .withConsequences(
             problem.consequences().stream()
                 .limit(MOST_CONSEQUENCES)
@@ -121,7 +130,10 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + (more > 0 ? "\nSealift: %d more events. See sealift status.".formatted(more) : "");
   }
 
-  /** Formats the message for a new problem: its consequences if it has any, and otherwise its detail. */
+  /**
+   * Formats the message for a new problem: its consequences if it has any, and otherwise its
+   * detail.
+   */
   private static String began(Problem problem) {
     Stream<String> more =
         problem.consequences().isEmpty()
@@ -132,8 +144,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids) {
         + Stream.concat(more, Stream.of("See sealift status.")).collect(joining(" "));
   }
 
-  /** Stops chats from turning untrusted host names such as "fix.example" into links.
-   */
+  /** Stops chats from turning untrusted host names such as "fix.example" into links. */
   private static String withoutLinks(String text) {
     return text.replaceAll("\\.(?=\\p{L})", ".\u200b");
   }

@@ -38,27 +38,27 @@ public final class LiveAgents extends AgentRegistry {
 
   private final Map<RegionId, Map<String, Claim>> claims = new HashMap<>();
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
-  private final KnownLinks links = new KnownLinks(this);
-  private final KnownViews views = new KnownViews(this);
-  private final KnownDiagnoses diagnoses = new KnownDiagnoses(this);
+  private final LinkProbeResults links = new LinkProbeResults(this);
+  private final ViewSyncTracker views = new ViewSyncTracker(this);
+  private final SiteDiagnosisStore diagnoses = new SiteDiagnosisStore(this);
   private @Nullable Instant firstHeard;
   private Instant ownedSince = Instant.MIN;
 
-  public KnownViews views() {
+  public ViewSyncTracker views() {
     return views;
   }
 
-  public KnownDiagnoses diagnoses() {
+  public SiteDiagnosisStore diagnoses() {
     return diagnoses;
   }
 
-  public KnownLinks links() {
+  public LinkProbeResults links() {
     return links;
   }
 
   @Override
-  public synchronized void heard(AgentRegistered agent, Instant at) {
-    super.heard(agent, at);
+  public synchronized void recordRegistration(AgentRegistered agent, Instant at) {
+    super.recordRegistration(agent, at);
     lastHeard.put(agent.region(), at);
     firstHeard = firstHeard == null ? at : firstHeard;
   }
@@ -98,7 +98,7 @@ public final class LiveAgents extends AgentRegistry {
    * Returns the regions that need a roll call now. A lost call is repeated after the agent's next
    * registration. Every coordinator calls by itself, because each must know who does not answer.
    */
-  public List<RegionId> callNeeded(ClusterState state, Instant now) {
+  public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
     List<CopyTask> tasks = state.tasks().publishedSince(Instant.MIN);
     Set<RegionId> withTasks = tasks.stream().map(CopyTask::region).collect(Collectors.toSet());
     return regions().stream()
@@ -107,7 +107,7 @@ public final class LiveAgents extends AgentRegistry {
                 withTasks.contains(region)
                     || views.isOverdue(region, now)
                     || isInDoubt(region, now))
-        .filter(region -> call(region, now))
+        .filter(region -> recordRollCall(region, now))
         .toList();
   }
 
@@ -169,7 +169,7 @@ public final class LiveAgents extends AgentRegistry {
   public List<AgentRegistered> aliveIn(RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isAlive(now))
-        .map(Heard::agent)
+        .map(LastRegistration::agent)
         .sorted(Comparator.comparing(AgentRegistered::agentId))
         .toList();
   }
@@ -181,8 +181,8 @@ public final class LiveAgents extends AgentRegistry {
   public Optional<AgentRegistered> latestIn(RegionId region, Instant now) {
     return of(region).stream()
         .filter(heard -> heard.isAlive(now))
-        .max(Comparator.comparing(Heard::at))
-        .map(Heard::agent);
+        .max(Comparator.comparing(LastRegistration::at))
+        .map(LastRegistration::agent);
   }
 
   /**

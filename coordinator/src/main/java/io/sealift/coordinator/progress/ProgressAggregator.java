@@ -49,7 +49,7 @@ public final class ProgressAggregator {
   private static final Duration UPLOAD_STUCK = Duration.ofMinutes(1);
 
   private static final class Entry {
-    final Map<AttemptId, AttemptTrack> tracks = new HashMap<>();
+    final Map<AttemptId, AttemptProgress> tracks = new HashMap<>();
     final RateHistory rates = new RateHistory();
     StageTimes times = StageTimes.NONE;
     Instant heardAt = Instant.MIN;
@@ -58,14 +58,14 @@ public final class ProgressAggregator {
     long shownBytes;
     Map<SnapshotId, Long> shownDisks = Map.of();
 
-    TargetTrace trace() {
-      return new TargetTrace(times, rates.rates());
+    TargetStatistics trace() {
+      return new TargetStatistics(times, rates.rates());
     }
   }
 
   private final Map<TargetId, Entry> entries = new HashMap<>();
   private final Map<RegionId, Integer> tracked = new HashMap<>();
-  private final Map<TargetId, TargetTrace> ended = new LinkedHashMap<>();
+  private final Map<TargetId, TargetStatistics> ended = new LinkedHashMap<>();
 
   public synchronized void accept(ReportMessage message, Instant at) {
     if (message instanceof AttemptsRunning running) {
@@ -87,8 +87,8 @@ public final class ProgressAggregator {
     }
     Entry entry = entries.computeIfAbsent(id, key -> new Entry());
     entry.heardAt = at.isAfter(entry.heardAt) ? at : entry.heardAt;
-    Map<AttemptId, AttemptTrack> tracks = entry.tracks;
-    @Nullable AttemptTrack track = tracks.get(report.attempt());
+    Map<AttemptId, AttemptProgress> tracks = entry.tracks;
+    @Nullable AttemptProgress track = tracks.get(report.attempt());
     if (track == null || end.isPresent() || report.bytesDone() > track.mostBytes()) {
       entry.movedAt = at.isAfter(entry.movedAt) ? at : entry.movedAt;
     }
@@ -99,11 +99,11 @@ public final class ProgressAggregator {
       if (tracks.size() >= MAX_TRACKS_PER_TARGET) {
         return;
       }
-      track = new AttemptTrack(report.head().taskId());
+      track = new AttemptProgress(report.head().taskId());
       tracks.put(report.attempt(), track);
     }
     long before = track.lastGain(at);
-    entry.rates.add(before, at.getEpochSecond(), track.said(report.bytesDone(), at));
+    entry.rates.add(before, at.getEpochSecond(), track.recordProgress(report.bytesDone(), at));
     if (end.isPresent()) {
       track.end();
     }
@@ -113,9 +113,9 @@ public final class ProgressAggregator {
     }
   }
 
-  public synchronized TargetTrace trace(TargetId id) {
+  public synchronized TargetStatistics trace(TargetId id) {
     @Nullable Entry entry = entries.get(id);
-    return entry != null ? entry.trace() : ended.getOrDefault(id, TargetTrace.NONE);
+    return entry != null ? entry.trace() : ended.getOrDefault(id, TargetStatistics.NONE);
   }
 
   /**
@@ -194,8 +194,8 @@ public final class ProgressAggregator {
     }
     Map<TaskId, Long> unfinished = new HashMap<>(reported);
     entry.tracks.values().stream()
-        .filter(AttemptTrack::hasEnded)
-        .map(AttemptTrack::taskId)
+        .filter(AttemptProgress::hasEnded)
+        .map(AttemptProgress::taskId)
         .forEach(unfinished::remove);
     for (long more : unfinished.values()) {
       bytes += Math.max(0, Math.min(more, target.bytesTotal() - bytes));
@@ -219,10 +219,10 @@ public final class ProgressAggregator {
     if (entry == null) {
       return false;
     }
-    List<AttemptTrack> tracks =
+    List<AttemptProgress> tracks =
         entry.tracks.values().stream()
             .filter(track -> track.taskId().equals(task.taskId()))
-            .sorted(Comparator.comparingLong(AttemptTrack::mostBytes).reversed())
+            .sorted(Comparator.comparingLong(AttemptProgress::mostBytes).reversed())
             .toList();
     return tracks.stream().skip(1).anyMatch(other -> !tracks.get(0).hasPassed(other));
   }
@@ -268,11 +268,11 @@ public final class ProgressAggregator {
    */
   private static Map<TaskId, Long> livingBytes(Entry entry) {
     Map<TaskId, Long> lastReport = new HashMap<>();
-    for (AttemptTrack track : entry.tracks.values()) {
+    for (AttemptProgress track : entry.tracks.values()) {
       lastReport.merge(track.taskId(), track.lastSecond(), Math::max);
     }
     Map<TaskId, Long> living = new HashMap<>();
-    for (AttemptTrack track : entry.tracks.values()) {
+    for (AttemptProgress track : entry.tracks.values()) {
       if (track.wasAliveIn(lastReport.getOrDefault(track.taskId(), 0L))) {
         living.merge(track.taskId(), track.mostBytes(), Math::max);
       }
@@ -291,7 +291,7 @@ public final class ProgressAggregator {
         .entrySet()
         .removeIf(
             mapping -> {
-              Map<AttemptId, AttemptTrack> tracks = mapping.getValue().tracks;
+              Map<AttemptId, AttemptProgress> tracks = mapping.getValue().tracks;
               Optional<TargetCopy> target = state.target(mapping.getKey());
               tracks.values().removeIf(track -> isOver(state, target, track, before));
               if (target.isPresent() && target.get().state() instanceof TargetState.Available) {
@@ -304,7 +304,7 @@ public final class ProgressAggregator {
     entries.forEach((id, entry) -> tracked.merge(id.region(), entry.tracks.size(), Integer::sum));
   }
 
-  private void keep(TargetId id, TargetTrace trace) {
+  private void keep(TargetId id, TargetStatistics trace) {
     // Late reports add little to a target that has ended, so the first trace is kept.
     ended.putIfAbsent(id, trace);
     if (ended.size() > MAX_ENDED) {
@@ -315,7 +315,7 @@ public final class ProgressAggregator {
   // An attempt is kept while its task exists. A parked task sends no reports, but its attempt still
   // counts for the progress.
   private static boolean isOver(
-      ClusterState state, Optional<TargetCopy> target, AttemptTrack track, Instant before) {
+      ClusterState state, Optional<TargetCopy> target, AttemptProgress track, Instant before) {
     return track.isSilentSince(before)
         && (target.isEmpty() || state.task(track.taskId()).isEmpty());
   }

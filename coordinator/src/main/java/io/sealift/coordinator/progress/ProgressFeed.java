@@ -5,8 +5,8 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AgeAwareHandler;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.RegionCodec;
-import io.sealift.net.kafka.SiteBudget;
+import io.sealift.net.kafka.RegionMessageDecoder;
+import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.MessageFormatException;
@@ -29,11 +29,12 @@ public final class ProgressFeed extends AgeAwareHandler {
   private static final int SWEEP_RECORDS = 10_000;
   private static final Duration AGE = Duration.ofHours(1);
 
-  private final RegionCodec<ReportMessage> codec = RegionCodec.of(ReportMessage.class);
+  private final RegionMessageDecoder<ReportMessage> codec =
+      RegionMessageDecoder.of(ReportMessage.class);
   private final ProgressAggregator aggregator;
   private final Consumer<Consumer<ClusterState>> state;
   private final InstantSource clock;
-  private final SiteBudget budget = SiteBudget.ofRecords();
+  private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
   private Instant sweptAt;
   private int sinceSweep;
 

@@ -52,7 +52,7 @@ final class RateHistory {
     stepSeconds *= 2;
   }
 
-  TargetTrace.Rates rates() {
-    return new TargetTrace.Rates(since, stepSeconds, steps);
+  TargetStatistics.Rates rates() {
+    return new TargetStatistics.Rates(since, stepSeconds, steps);
   }
 }

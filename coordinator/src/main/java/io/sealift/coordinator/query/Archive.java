@@ -15,5 +15,5 @@ public interface Archive {
   Optional<ArchivedWork> find(String kind, AccountId account, CopyJobId id);
 
   /** Returns jobs of the account. The one that was archived last is first. */
-  ListPage.Part<ArchivedWork> jobs(AccountId account, ListPage page);
+  ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page);
 }

@@ -17,7 +17,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -29,7 +29,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.SnapshotJson;
@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  */
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
-  public ListPage.Part<ImageJson> images(
+  public ListPage.Slice<ImageJson> images(
       ClusterState state,
       AccountId account,
       Optional<AccessScope> scope,
@@ -66,7 +66,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   /** Returns the matching snapshots of the account, newest first. */
-  public ListPage.Part<SnapshotJson> snapshots(
+  public ListPage.Slice<SnapshotJson> snapshots(
       ClusterState state, AccountId account, SnapshotQuery query) {
     List<Snapshot> wanted = query.select(state.snapshots(), account);
     return query.page().of(wanted, snapshot -> json(state, snapshot));
@@ -94,7 +94,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                 Comparator.comparing(KeyDescription::createdAt)
                     .reversed()
                     .thenComparing(KeyDescription::keyId)))
-        .map(key -> CatalogViews.key(state, key))
+        .map(key -> CatalogJsonMapper.key(state, key))
         .toList();
   }
 
@@ -102,7 +102,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return state
         .key(id)
         .filter(key -> key.isShownTo(account))
-        .map(key -> CatalogViews.key(state, key));
+        .map(key -> CatalogJsonMapper.key(state, key));
   }
 
   public Optional<OperationJson> operation(
@@ -114,7 +114,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   /** Returns the running operations of one account or of all, the newest first. */
-  public ListPage.Part<OperationJson> runningOperations(
+  public ListPage.Slice<OperationJson> runningOperations(
       ClusterState state, Optional<AccountId> owner, ListPage page, Instant now) {
     Stream<AccountId> accounts =
         owner.isPresent()
@@ -129,7 +129,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private OperationJson json(ClusterState state, Operation operation, Instant now) {
-    OperationJson json = CatalogViews.operation(state, operation);
+    OperationJson json = CatalogJsonMapper.operation(state, operation);
     if (operation.state() != OperationState.RUNNING) {
       return json;
     }
@@ -149,7 +149,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         isOwn ? state.shares().of(image).stream().map(Share::account).toList() : List.of();
     Image.Attributes attributes = image.attributes();
     ImageProfile.Traits traits = profile.traits();
-    Optional<Unusable> unusable = Unusable.of(state, image).or(() -> withoutAgent(image, now));
+    Optional<UnusableReason> unusable =
+        UnusableReason.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();
     var holds = Hold.on(state, image.imageId());
     return new ImageJson(
@@ -169,13 +170,13 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         traits.architecture(),
         traits.platform(),
         attributes.description(),
-        Open.of(unusable.map(Unusable::status).orElse(image.status())),
+        OpenEnum.of(unusable.map(UnusableReason::status).orElse(image.status())),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         version.has(Version.Status.WITHDRAWN) ? Optional.of(true) : Optional.empty(),
         percent(state, image, now),
         isOwn ? Optional.of(KeyDisplayNames.nameOf(state, image.keyReference())) : Optional.empty(),
         isOwn && image.isEncrypted()
-            ? Optional.of(Open.of(image.keyReference()))
+            ? Optional.of(OpenEnum.of(image.keyReference()))
             : Optional.empty(),
         !isOwn && image.isEncrypted() ? Optional.of(true) : Optional.empty(),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
@@ -184,12 +185,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.createdAt(),
         image.source().map(Image.Source::region),
         image.source().map(Image.Source::imageId),
-        isOwn ? Optional.of(Open.of(origin(state, image))) : Optional.empty(),
+        isOwn ? Optional.of(OpenEnum.of(origin(state, image))) : Optional.empty(),
         isOwn ? Optional.of(image.jobId()) : Optional.empty(),
         isOwn && !holds.isEmpty()
-            ? Optional.of(holds.stream().map(CatalogViews::hold).toList())
+            ? Optional.of(holds.stream().map(CatalogJsonMapper::hold).toList())
             : Optional.empty(),
-        CatalogViews.signatures(
+        CatalogJsonMapper.signatures(
             version.signatures().stream()
                 .filter(
                     each ->
@@ -204,9 +205,10 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
    * Shows an available image as unreachable while its region has no agent. The journal lacks this
    * status, so work with the image is still accepted, and waits.
    */
-  private Optional<Unusable> withoutAgent(Image image, Instant now) {
+  private Optional<UnusableReason> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)
-        ? Optional.of(new Unusable(ImageStatus.UNREACHABLE, WaitingReasons.noAgent(image.region())))
+        ? Optional.of(
+            new UnusableReason(ImageStatus.UNREACHABLE, WaitingReasons.noAgent(image.region())))
         : Optional.empty();
   }
 
@@ -240,12 +242,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   private static SnapshotJson json(ClusterState state, Snapshot snapshot) {
-    return CatalogViews.snapshot(
+    return CatalogJsonMapper.snapshot(
         state, snapshot, state.segments().storedBytes(snapshot.snapshotId()));
   }
 
   private int percent(ClusterState state, Image image, Instant now) {
-    if (image.status() == ImageStatus.AVAILABLE || Unusable.of(state, image).isPresent()) {
+    if (image.status() == ImageStatus.AVAILABLE || UnusableReason.of(state, image).isPresent()) {
       return 100;
     }
     return target(state, image)

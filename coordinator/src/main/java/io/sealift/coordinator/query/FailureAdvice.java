@@ -5,7 +5,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.util.Optional;
@@ -18,7 +18,7 @@ public final class FailureAdvice {
   static FailureJson of(CopyJob job, RegionId region, TargetState.CreateFailed failed) {
     boolean isRetryAdvised = job.kind().canBeRetried() && of(failed.code()).contains("%s");
     return new FailureJson(
-        Open.of(failed.code()),
+        OpenEnum.of(failed.code()),
         failed.reason(),
         of(failed.code(), job.kind()),
         isRetryAdvised
@@ -91,7 +91,7 @@ public final class FailureAdvice {
   }
 
   /** Returns one sentence about a copy that waits for the end of an outage. */
-  public static String meanwhile(FailureCode outage) {
+  public static String whileWaiting(FailureCode outage) {
     return switch (outage) {
       case SOURCE_UNREACHABLE ->
           "The copy continues by itself when the target region can reach an agent of the source"

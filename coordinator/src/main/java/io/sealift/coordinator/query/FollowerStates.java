@@ -1,11 +1,11 @@
 package io.sealift.coordinator.query;
 
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.FollowApi.FollowerState;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +27,7 @@ public final class FollowerStates {
    * Returns the host's state. It is unknown while the host's site is offline, unless the host has a
    * withdrawn version: a site must not be able to hide that by going offline.
    */
-  public static FollowerState of(ClusterState state, Follower host) {
+  public static FollowerState of(ClusterState state, FollowingHost host) {
     if (RegionAbsence.of(state, host.report().region()).isPresent()) {
       return hasWithdrawn(state, host) ? FollowerState.WITHDRAWN : FollowerState.UNKNOWN;
     }
@@ -35,7 +35,7 @@ public final class FollowerStates {
   }
 
   /** Returns the state from the host's last report, even if its site is absent now. */
-  public static FollowerState lastKnownState(ClusterState state, Follower host) {
+  public static FollowerState lastKnownState(ClusterState state, FollowingHost host) {
     Instant known = host.knownUntil(state);
     if (host.report().hasTimer() && host.heardAt().plus(SILENCE).isBefore(known)) {
       return FollowerState.SILENT;
@@ -43,7 +43,7 @@ public final class FollowerStates {
     if (hasWithdrawn(state, host)) {
       return FollowerState.WITHDRAWN;
     }
-    NamedVersions versions = new NamedVersions(state, host.nameId(), host.account());
+    ImageVersions versions = new ImageVersions(state, host.nameId(), host.account());
     Optional<Integer> has = host.report().version();
     if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
       return FollowerState.CURRENT;
@@ -57,13 +57,13 @@ public final class FollowerStates {
   }
 
   /** Whether the host's template is of a withdrawn version, which may be deleted by now. */
-  public static boolean hasWithdrawn(ClusterState state, Follower host) {
+  public static boolean hasWithdrawn(ClusterState state, FollowingHost host) {
     return host.report()
         .version()
         .filter(
             number ->
                 NameRecord.of(state, host.nameId()).hasWithdrawn(number)
-                    || new NamedVersions(state, host.nameId())
+                    || new ImageVersions(state, host.nameId())
                         .find(number)
                         .filter(it -> it.has(Version.Status.WITHDRAWN))
                         .isPresent())

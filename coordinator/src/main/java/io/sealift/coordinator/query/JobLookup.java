@@ -28,26 +28,26 @@ public record JobLookup(ClusterView view, Archive archive, JobReader jobs, Insta
             () ->
                 archive
                     .find(CopyJob.KIND, account, id)
-                    .flatMap(work -> jobs.timeline(work.shown(), account, id)));
+                    .flatMap(work -> jobs.timeline(work.asState(), account, id)));
   }
 
   /**
    * Returns the jobs that the query selects, the newest first. Archived jobs are in the order of
    * the archive, so that all pages together have one order.
    */
-  public ListPage.Part<JobJson> jobs(AccountId account, JobQuery query) {
+  public ListPage.Slice<JobJson> jobs(AccountId account, JobQuery query) {
     Instant now = clock.instant();
     if (!query.wantsArchive()) {
       return view.read(state -> jobs.jobs(state, account, query, now));
     }
-    ListPage.Part<ArchivedWork> found = archive.jobs(account, query.page());
-    return new ListPage.Part<>(
+    ListPage.Slice<ArchivedWork> found = archive.jobs(account, query.page());
+    return new ListPage.Slice<>(
         found.shown().stream().flatMap(work -> json(work, account, now).stream()).toList(),
         found.total());
   }
 
   private Optional<JobJson> json(ArchivedWork work, AccountId account, Instant now) {
-    return jobs.jobs(work.shown(), account, JobQuery.ALL, now).shown().stream()
+    return jobs.jobs(work.asState(), account, JobQuery.ALL, now).shown().stream()
         .findFirst()
         .map(job -> job.withArchived(Optional.of(true)).withDigest(work.digest()));
   }

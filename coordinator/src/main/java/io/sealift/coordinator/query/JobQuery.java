@@ -80,7 +80,8 @@ public record JobQuery(
   }
 
   /**
-   * Returns the matching jobs, newest first. Only a region or a search scans all jobs of the account. For {@code PAUSED}, it returns all running jobs, which the caller must filter.
+   * Returns the matching jobs, newest first. Only a region or a search scans all jobs of the
+   * account. For {@code PAUSED}, it returns all running jobs, which the caller must filter.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<JobState> states =

@@ -3,15 +3,15 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
-import io.sealift.coordinator.progress.TargetTrace;
+import io.sealift.coordinator.progress.TargetStatistics;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.OlderVersions;
-import io.sealift.coordinator.rules.RuleRetry;
+import io.sealift.coordinator.rules.ReplicationRetryRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.TargetId;
@@ -23,7 +23,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.JobJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import io.sealift.protocol.api.TargetJson.TargetDisk;
@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads jobs for a user. Safe for use by many threads, each inside a read of the view. */
 public final class JobReader {
-  private record Pictured(QueuePlaces places, long nanos) {}
+  private record CachedPositions(QueuePositions places, long nanos) {}
 
   private final ProgressAggregator progress;
   private final LiveAgents agents;
   private final Duration queueAge;
-  private volatile @Nullable Pictured pictured;
+  private volatile @Nullable CachedPositions pictured;
 
   /**
    * Creates a reader with live progress.
@@ -59,7 +59,7 @@ public final class JobReader {
   }
 
   /** Returns the matching jobs of the account, newest first. */
-  public ListPage.Part<JobJson> jobs(
+  public ListPage.Slice<JobJson> jobs(
       ClusterState state, AccountId account, JobQuery query, Instant now) {
     List<CopyJob> found = query.select(state.jobs(), account);
     if (query.wantsPaused()) {
@@ -70,9 +70,10 @@ public final class JobReader {
 
   private static boolean isRestartable(ClusterState state, CopyJob job) {
     return job.imageVersion()
-            .filter(version -> RuleRetry.isAwaited(state, version, job.targets().get(0)))
+            .filter(
+                version -> ReplicationRetryRules.isAwaited(state, version, job.targets().get(0)))
             .isPresent()
-        && RuleRetry.isWanted(state, job);
+        && ReplicationRetryRules.isWanted(state, job);
   }
 
   private static boolean isPaused(ClusterState state, CopyJob job) {
@@ -94,8 +95,8 @@ public final class JobReader {
     return new JobJson(
         job.jobId(),
         job.account(),
-        Open.of(job.kind()),
-        Open.of(job.state()),
+        OpenEnum.of(job.kind()),
+        OpenEnum.of(job.state()),
         isPaused(state, job) ? Optional.of(true) : Optional.empty(),
         isRestartable(state, job) ? Optional.of(true) : Optional.empty(),
         version.map(id -> id.nameId().name()),
@@ -136,15 +137,15 @@ public final class JobReader {
     TargetProgress done = progress.of(state, target, now);
     return new TargetJson(
         target.region(),
-        target.hop().map(Hop::via),
+        target.hop().map(SourceOverride::via),
         target.snapshots().stream()
             .flatMap(id -> state.snapshot(id).flatMap(Snapshot::base).stream())
-            .flatMap(base -> new OlderVersions(state).describe(target.account(), base).stream())
+            .flatMap(base -> new DeltaBaseSelector(state).describe(target.account(), base).stream())
             .findFirst(),
         target.imageId(),
         target.snapshots(),
         KeyDisplayNames.nameOf(state, target.keyReference()),
-        Open.of(TargetStateName.of(target.state().getClass())),
+        OpenEnum.of(TargetStateName.of(target.state().getClass())),
         done.percent(),
         done.bytesTotal(),
         done.bytesDone(),
@@ -239,8 +240,8 @@ public final class JobReader {
   }
 
   private TimelineJson.TargetTimeline timeline(ClusterState state, TargetCopy target) {
-    TargetTrace trace = progress.trace(target.id());
-    TargetTrace.Rates rates = trace.rates();
+    TargetStatistics trace = progress.trace(target.id());
+    TargetStatistics.Rates rates = trace.rates();
     return new TimelineJson.TargetTimeline(
         target.region(),
         TargetHistory.of(state, target.id()).states().stream().map(JobReader::step).toList(),
@@ -254,10 +255,10 @@ public final class JobReader {
 
   private static TimelineJson.Step step(TargetState state) {
     return new TimelineJson.Step(
-        Open.of(TargetStateName.of(state.getClass())),
+        OpenEnum.of(TargetStateName.of(state.getClass())),
         state.since(),
         state instanceof TargetState.CreateFailed failed
-            ? Optional.of(Open.of(failed.code()))
+            ? Optional.of(OpenEnum.of(failed.code()))
             : Optional.empty());
   }
 
@@ -269,7 +270,7 @@ public final class JobReader {
 
   private Optional<Integer> place(ClusterState state, TargetId id) {
     long now = System.nanoTime();
-    Pictured picture = pictured;
+    CachedPositions picture = pictured;
     if (picture != null && now - picture.nanos() < queueAge.toNanos()) {
       Optional<Integer> place = picture.places().of(id);
       // A target without a position started to wait after the positions were computed.
@@ -277,8 +278,8 @@ public final class JobReader {
         return place;
       }
     }
-    QueuePlaces places = QueuePlaces.of(state);
-    pictured = new Pictured(places, now);
+    QueuePositions places = QueuePositions.of(state);
+    pictured = new CachedPositions(places, now);
     return places.of(id);
   }
 }

@@ -23,12 +23,12 @@ public record ListPage(Optional<Integer> offset, Optional<Integer> limit) {
   }
 
   /** A part of a list, and the length of the complete list. */
-  public record Part<T>(List<T> shown, int total) {}
+  public record Slice<T>(List<T> shown, int total) {}
 
   /** Returns this page of a list. Converts only the items on the page. */
-  <S, T> Part<T> of(List<S> all, Function<S, T> made) {
+  <S, T> Slice<T> of(List<S> all, Function<S, T> made) {
     int from = Math.min(offset.orElse(0), all.size());
     int length = Math.min(limit.orElse(Integer.MAX_VALUE), all.size() - from);
-    return new Part<>(all.subList(from, from + length).stream().map(made).toList(), all.size());
+    return new Slice<>(all.subList(from, from + length).stream().map(made).toList(), all.size());
   }
 }

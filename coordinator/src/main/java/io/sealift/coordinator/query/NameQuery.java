@@ -2,9 +2,9 @@ package io.sealift.coordinator.query;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImageStatus;
@@ -44,11 +44,11 @@ public record NameQuery(
   }
 
   /** Returns the account for which a name is described. */
-  AccountId viewer(AccountId caller, NameId nameId) {
+  AccountId viewer(AccountId caller, ImageNameId nameId) {
     return allAccounts.orElse(false) ? nameId.account() : caller;
   }
 
-  private List<NameId> unfiltered(ClusterState state, AccountId account) {
+  private List<ImageNameId> unfiltered(ClusterState state, AccountId account) {
     boolean wantsOwn = owner.orElse(Relation.OWN) == Relation.OWN;
     if (!allAccounts.orElse(false)) {
       return wantsOwn ? state.names().of(account) : shared(state, account);
@@ -62,8 +62,8 @@ public record NameQuery(
         .toList();
   }
 
-  List<NameId> select(ClusterState state, AccountId account) {
-    List<NameId> all = unfiltered(state, account);
+  List<ImageNameId> select(ClusterState state, AccountId account) {
+    List<ImageNameId> all = unfiltered(state, account);
     if (name.isEmpty() && search.isEmpty()) {
       return all;
     }
@@ -72,11 +72,11 @@ public record NameQuery(
         .filter(
             id ->
                 search.isEmpty()
-                    || isFound(new NamedVersions(state, id, viewer(account, id)), search.get()))
+                    || isFound(new ImageVersions(state, id, viewer(account, id)), search.get()))
         .toList();
   }
 
-  private static List<NameId> shared(ClusterState state, AccountId account) {
+  private static List<ImageNameId> shared(ClusterState state, AccountId account) {
     return state.images().regions().stream()
         .flatMap(
             region ->
@@ -87,11 +87,11 @@ public record NameQuery(
                     .stream())
         .map(image -> image.version().nameId())
         .distinct()
-        .sorted(Comparator.comparing(NameId::name).thenComparing(NameId::account))
+        .sorted(Comparator.comparing(ImageNameId::name).thenComparing(ImageNameId::account))
         .toList();
   }
 
-  private static boolean isFound(NamedVersions named, TextSearch search) {
+  private static boolean isFound(ImageVersions named, TextSearch search) {
     return named
         .newestFirst()
         .anyMatch(

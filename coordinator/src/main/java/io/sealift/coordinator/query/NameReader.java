@@ -3,25 +3,25 @@ package io.sealift.coordinator.query;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.rules.AwaitedRegions;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.KeptVersions;
 import io.sealift.coordinator.rules.KeyDisplayNames;
-import io.sealift.coordinator.rules.RuleCopies;
-import io.sealift.coordinator.rules.RuleCopies.Blocked;
+import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.rules.ReplicationPlanner.Blocked;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.HeldName;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -29,7 +29,7 @@ import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionJson;
@@ -37,7 +37,7 @@ import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.api.VersionJsonVersionCopyBuilder;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,16 +54,16 @@ import java.util.stream.Stream;
 public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy policy) {
 
   /** A rule with the versions that it keeps and its next copies. */
-  private record Ruled(RuleCopies copies, KeptVersions kept) {}
+  private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
 
-  public ListPage.Part<NameJson> names(
+  public ListPage.Slice<NameJson> names(
       ClusterState state,
       AccountId account,
       Optional<AccessScope> scope,
       NameQuery query,
       Instant now) {
-    Optional<ScopedNames> scoped = scope.map(ScopedNames::new);
-    List<NameId> all = query.select(state, account);
+    Optional<NameScopeFilter> scoped = scope.map(NameScopeFilter::new);
+    List<ImageNameId> all = query.select(state, account);
     return query
         .page()
         .of(
@@ -71,11 +71,11 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                 .map(
                     limit ->
                         all.stream()
-                            .filter(id -> limit.shows(new NamedVersions(state, id, account)))
+                            .filter(id -> limit.shows(new ImageVersions(state, id, account)))
                             .toList())
                 .orElse(all),
             id -> {
-              NamedVersions named = new NamedVersions(state, id, query.viewer(account, id));
+              ImageVersions named = new ImageVersions(state, id, query.viewer(account, id));
               NameJson whole =
                   json(
                       named,
@@ -93,13 +93,13 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
    *     of each region
    */
   public NameJson json(
-      NamedVersions named, Optional<ReplicationRule> rule, int newest, Instant now) {
-    Optional<Ruled> ruled =
+      ImageVersions named, Optional<ReplicationRule> rule, int newest, Instant now) {
+    Optional<RuleEvaluation> ruled =
         rule.map(
             found ->
-                new Ruled(
+                new RuleEvaluation(
                     copies(named, found, policy, catalog.agents(), now),
-                    KeptVersions.of(named, found)));
+                    RetainedVersions.of(named, found)));
     List<Version> all = named.newestFirst().toList();
     Optional<Version> latest = named.latest();
     Stream<Version> candidate = all.stream().filter(each -> each.has(Version.Status.CANDIDATE));
@@ -110,7 +110,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         latest.map(Version::number),
         all.size(),
         rule.map(found -> json(named, found)),
-        CatalogViews.shares(named),
+        CatalogJsonMapper.shares(named),
         Stream.of(
                 all.stream().limit(newest), latest.stream(), candidate, newestOfRegions(named, all))
             .flatMap(versions -> versions)
@@ -121,16 +121,16 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
   }
 
-  private static List<FollowApi.FollowerJson> hosts(NamedVersions named) {
+  private static List<FollowApi.FollowerJson> hosts(ImageVersions named) {
     ClusterState state = named.state();
-    return Follower.of(state, named.viewer(), named.id()).stream()
+    return FollowingHost.of(state, named.viewer(), named.id()).stream()
         .map(
             host ->
                 new FollowApi.FollowerJson(
                     host.report().region(),
                     host.report().host(),
                     host.report().entry(),
-                    Open.of(FollowerStates.of(state, host)),
+                    OpenEnum.of(FollowerStates.of(state, host)),
                     host.report().version(),
                     host.report().quotedError(),
                     ClockReading.timeOfDay(state, host.heardAt()),
@@ -139,13 +139,13 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   }
 
   /** Returns the next copies of a rule, given the agents that this coordinator has heard. */
-  public static RuleCopies copies(
-      NamedVersions named,
+  public static ReplicationPlanner copies(
+      ImageVersions named,
       ReplicationRule rule,
       CatalogPolicy policy,
       LiveAgents agents,
       Instant now) {
-    return new RuleCopies(
+    return new ReplicationPlanner(
         named,
         rule,
         policy,
@@ -155,7 +155,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   }
 
   /** Returns each region's newest released version, which the bare name resolves to there. */
-  private static Stream<Version> newestOfRegions(NamedVersions named, List<Version> newestFirst) {
+  private static Stream<Version> newestOfRegions(ImageVersions named, List<Version> newestFirst) {
     Map<RegionId, Version> found = new HashMap<>();
     newestFirst.stream()
         .filter(named::isReleased)
@@ -168,7 +168,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     return found.values().stream();
   }
 
-  private NameJson.Rule json(NamedVersions named, ReplicationRule rule) {
+  private NameJson.Rule json(ImageVersions named, ReplicationRule rule) {
     ClusterState state = named.state();
     List<NameJson.RuleRegion> regions = new ArrayList<>();
     for (RegionId region : rule.regions(named.state().regions())) {
@@ -180,11 +180,13 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
       regions.add(
           new NameJson.RuleRegion(
               region,
-              chosen.equals(KeyReference.DEFAULT) ? Optional.empty() : Optional.of(Open.of(chosen)),
+              chosen.equals(KeyReference.DEFAULT)
+                  ? Optional.empty()
+                  : Optional.of(OpenEnum.of(chosen)),
               KeyDisplayNames.nameOf(state, key),
               rule.optional().contains(region),
               AwaitedRegions.leavesOut(state, rule, region),
-              named.behind(region)));
+              named.versionsBehind(region)));
     }
     Map<String, Integer> keepIn = new TreeMap<>();
     rule.keepIn().forEach((region, keep) -> keepIn.put(region.value(), keep));
@@ -200,14 +202,18 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         rule.maxWaitSeconds(),
         rule.graceSeconds(),
         rule.manual(),
-        rule.transfer().map(Transfer::word),
-        HeldName.isHeld(state, named.id()),
+        rule.transfer().map(TransferMode::word),
+        UnconfirmedImageName.isHeld(state, named.id()),
         trusted.isEmpty() ? Optional.empty() : Optional.of(trusted),
         rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()));
   }
 
   private VersionJson json(
-      NamedVersions named, Optional<Ruled> ruled, Version version, boolean isLatest, Instant now) {
+      ImageVersions named,
+      Optional<RuleEvaluation> ruled,
+      Version version,
+      boolean isLatest,
+      Instant now) {
     VersionId id = version.id();
     List<Image> images = named.images(id).toList();
     List<RegionId> wanting = ruled.map(rule -> rule.kept().regions(id)).orElse(List.of());
@@ -220,7 +226,9 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     Optional<Instant> deleteAt =
         ruled
             .filter(
-                rule -> rule.kept().isExpired(id) && !HeldName.isHeld(named.state(), named.id()))
+                rule ->
+                    rule.kept().isExpired(id)
+                        && !UnconfirmedImageName.isHeld(named.state(), named.id()))
             .map(rule -> expiredAt.plusSeconds(rule.copies().rule().graceSeconds()));
     Set<RegionId> regions = new TreeSet<>(wanting);
     images.forEach(image -> regions.add(image.region()));
@@ -233,7 +241,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                   wanting.contains(region)
                       ? waiting(rule.copies(), id, region)
                       : image
-                          .filter(found -> !found.isBeingMade())
+                          .filter(found -> !found.isBeingCreated())
                           .flatMap(found -> retention(rule.kept(), found))
                           .map(why -> new Blocked(why, false)));
       shown.add(
@@ -246,7 +254,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         named.digest(version.id()),
         version.label(),
         named.viewer().equals(named.id().account()) ? version.importedFrom() : Optional.empty(),
-        Open.of(state(version, images)),
+        OpenEnum.of(state(version, images)),
         isLatest,
         version.pinned() && named.viewer().equals(named.id().account()),
         named.createdAt(version.id()),
@@ -260,20 +268,20 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
                 .map(rule -> AwaitedRegions.of(named.state(), rule.copies().rule()))
                 .orElse(List.of())),
         shown,
-        CatalogViews.signatures(
+        CatalogJsonMapper.signatures(
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));
   }
 
   /** Says why an old image stays, or that it expires before the other copies of its version. */
-  private static Optional<String> retention(KeptVersions kept, Image image) {
-    NamedVersions named = kept.named();
+  private static Optional<String> retention(RetainedVersions kept, Image image) {
+    ImageVersions named = kept.named();
     if (kept.in(image.region()).spared().contains(image.version())) {
       return Optional.of("not deleted: a disabled access key imported the newer versions");
     }
-    if (!kept.isExpired(image) || HeldName.isHeld(named.state(), named.id())) {
+    if (!kept.isExpired(image) || UnconfirmedImageName.isHeld(named.state(), named.id())) {
       return Optional.empty();
     }
-    return KeptVersions.protection(named, image)
+    return RetainedVersions.protection(named, image)
         .map(why -> "not deleted: " + why)
         .or(
             () ->
@@ -285,7 +293,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
     return VersionJsonVersionCopyBuilder.builder()
         .region(region)
-        .state(Open.of(ImageStatus.MISSING))
+        .state(OpenEnum.of(ImageStatus.MISSING))
         .jobId(version.copyTo(region).map(Version.Copy::jobId))
         .reason(reason.map(Blocked::reason))
         .remedy(reason.flatMap(Blocked::remedy))
@@ -303,14 +311,15 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     if (images.stream().anyMatch(Image::isFinished) || version.has(Version.Status.WITHDRAWN)) {
       return VersionState.valueOf(version.status().name());
     }
-    return images.stream().anyMatch(Image::isBeingMade)
+    return images.stream().anyMatch(Image::isBeingCreated)
         ? VersionState.CREATING
         : VersionState.FAILED;
   }
 
   /** Returns why the rule has not started a copy. */
-  private static Optional<Blocked> waiting(RuleCopies copies, VersionId version, RegionId region) {
-    RuleCopies.Step step = copies.step(version, region);
+  private static Optional<Blocked> waiting(
+      ReplicationPlanner copies, VersionId version, RegionId region) {
+    ReplicationPlanner.ReplicaStatus step = copies.status(version, region);
     Optional<Blocked> absence = copies.absence(version, region);
     if (step instanceof Blocked blocked) {
       return absence.isPresent()
@@ -319,10 +328,10 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
           ? absence
           : Optional.of(blocked);
     }
-    if (absence.isPresent() && !(step instanceof RuleCopies.Present)) {
+    if (absence.isPresent() && !(step instanceof ReplicationPlanner.Present)) {
       return absence;
     }
-    return step instanceof RuleCopies.Start
+    return step instanceof ReplicationPlanner.ReadyToStart
         ? Optional.of(
             copies.hasAgent().test(region)
                 ? behindPaused(copies.named(), region)
@@ -332,7 +341,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   }
 
   /** A region takes one version at a time, so a paused copy holds up the others. */
-  private static Optional<Blocked> behindPaused(NamedVersions named, RegionId region) {
+  private static Optional<Blocked> behindPaused(ImageVersions named, RegionId region) {
     return named
         .newestFirst()
         .flatMap(version -> version.copyTo(region).stream())
@@ -347,7 +356,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   }
 
   private VersionCopy copy(
-      NamedVersions named, Image image, Optional<Blocked> blocked, Instant now) {
+      ImageVersions named, Image image, Optional<Blocked> blocked, Instant now) {
     Optional<String> ofRule = blocked.map(Blocked::reason);
     ClusterState state = named.state();
     ImageJson shown = catalog.image(state, named.viewer(), image.imageId(), now).orElseThrow();

@@ -16,7 +16,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Instant;
@@ -75,14 +75,14 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
-        RegionViews.program(state, agents, region, now),
-        RegionViews.store(alive, isAdministrator),
-        RegionViews.keyProtection(state, alive, counted),
+        RegionJsonMapper.program(state, agents, region, now),
+        RegionJsonMapper.store(alive, isAdministrator),
+        RegionJsonMapper.keyProtection(state, alive, counted),
         latest.map(AgentRegistered::storeFreeBytes).orElse(0L),
         latest.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         UnknownStore.isIn(state, region),
-        Open.of(ring.condition()),
+        OpenEnum.of(ring.condition()),
         ring.problem()
             .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
             .map(KeyRingRecord.Problem::reason),
@@ -99,7 +99,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
             .count(),
         state.images().ownedBy(counted, region, ImageStatus.LOST).size(),
         broken(state, region, counted),
-        RegionViews.scrub(state, region),
+        RegionJsonMapper.scrub(state, region),
         settings.via(),
         settings.calendar(),
         settings.calendar().rateAt(now),
@@ -119,7 +119,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
                                 image.imageId(),
                                 image.version().toString(),
                                 image.account(),
-                                Open.of(status))))
+                                OpenEnum.of(status))))
         .limit(MAX_BROKEN)
         .toList();
   }
@@ -127,7 +127,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   /** Returns all agents that have not signed off, sorted by id. */
   public List<AgentJson> agents(Instant now) {
     return agents.all().stream()
-        .map(agent -> RegionViews.agent(agent, agents.isAlive(agent.name(), now)))
+        .map(agent -> RegionJsonMapper.agent(agent, agents.isAlive(agent.name(), now)))
         .toList();
   }
 }

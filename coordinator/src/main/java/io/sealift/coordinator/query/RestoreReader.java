@@ -1,25 +1,25 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.rules.HoldRules;
-import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.FinishedRestore;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RestoreJson;
@@ -40,14 +40,14 @@ public record RestoreReader(ClusterState state) {
 
   public RestoreJson read() {
     Optional<Restore> restore = Restore.of(state);
-    Optional<Instant> waitingSince = HeldName.waitingSince(state);
+    Optional<Instant> waitingSince = UnconfirmedImageName.waitingSince(state);
     List<SuspendedAccessKey> accessKeys = new ArrayList<>();
     List<SuspendedShare> shares = new ArrayList<>();
     List<RegionId> regions = new ArrayList<>();
-    for (Suspended right : Suspended.all(state)) {
-      if (right instanceof Suspended.OfRegion site) {
+    for (SuspendedRight right : SuspendedRight.all(state)) {
+      if (right instanceof SuspendedRight.SuspendedRegion site) {
         regions.add(site.region());
-      } else if (right instanceof Suspended.OfShare held) {
+      } else if (right instanceof SuspendedRight.SuspendedShare held) {
         shares.add(share(state, held));
       } else {
         state
@@ -69,8 +69,8 @@ public record RestoreReader(ClusterState state) {
         regions,
         waitingSince.isPresent()
             ? state.names().withRules().stream()
-                .filter(id -> HeldName.isHeld(state, id))
-                .map(id -> held(new NamedVersions(state, id)))
+                .filter(id -> UnconfirmedImageName.isHeld(state, id))
+                .map(id -> held(new ImageVersions(state, id)))
                 .toList()
             : List.of(),
         restore.isPresent() && waitingSince.isPresent() ? dropped(restore.get()) : List.of(),
@@ -96,12 +96,12 @@ public record RestoreReader(ClusterState state) {
 
   private List<String> doubtful(Restore restore) {
     return Stream.concat(
-            Suspended.all(state).stream()
+            SuspendedRight.all(state).stream()
                 .filter(right -> !isProved(restore, right))
-                .map(Suspended::name),
+                .map(SuspendedRight::name),
             state.names().withRules().stream()
                 .filter(name -> !isProved(restore, Optional.of(name)))
-                .map(NameId::toString))
+                .map(ImageNameId::toString))
         .toList();
   }
 
@@ -109,17 +109,17 @@ public record RestoreReader(ClusterState state) {
    * Whether the sites prove that a suspended grant was not revoked. Never true for a region,
    * because no site knows whether another region was removed.
    */
-  private boolean isProved(Restore restore, Suspended right) {
-    return right instanceof Suspended.OfShare held
+  private boolean isProved(Restore restore, SuspendedRight right) {
+    return right instanceof SuspendedRight.SuspendedShare held
         ? isProved(restore, Optional.of(held.share().name(state)))
-        : right instanceof Suspended.AccessKey && isProved(restore, Optional.empty());
+        : right instanceof SuspendedRight.AccessKey && isProved(restore, Optional.empty());
   }
 
   /**
    * Whether the revocation list of a name, or of the access keys if it is empty, is complete: the
    * sites that keep the list have reported, and it has dropped no entry.
    */
-  private boolean isProved(Restore restore, Optional<NameId> name) {
+  private boolean isProved(Restore restore, Optional<ImageNameId> name) {
     Collection<RegionId> holders =
         name.isEmpty()
             ? state.regions()
@@ -133,10 +133,10 @@ public record RestoreReader(ClusterState state) {
     return restore.hasQuorum(holders) && !Revocations.of(state, name).mayHaveDropped();
   }
 
-  private static SuspendedShare share(ClusterState state, Suspended.OfShare held) {
+  private static SuspendedShare share(ClusterState state, SuspendedRight.SuspendedShare held) {
     Share.Subject subject = held.share().subject();
     Optional<Image> image = subject.imageId().flatMap(state::image);
-    NameId nameId = held.share().name(state);
+    ImageNameId nameId = held.share().name(state);
     return new SuspendedShare(
         held.name(),
         subject.imageId(),
@@ -146,7 +146,7 @@ public record RestoreReader(ClusterState state) {
         held.account());
   }
 
-  private static HeldRule held(NamedVersions named) {
+  private static HeldRule held(ImageVersions named) {
     Optional<Integer> latest = named.latest().map(Version::number);
     List<Version> waiting =
         named
@@ -160,8 +160,8 @@ public record RestoreReader(ClusterState state) {
                         && !version.has(Version.Status.SKIPPED))
             .toList();
     ReplicationRule rule = named.rule().orElseThrow();
-    KeptVersions kept =
-        KeptVersions.of(
+    RetainedVersions kept =
+        RetainedVersions.of(
             named,
             rule,
             version -> named.isReleased(version) || (!rule.manual() && waiting.contains(version)));
@@ -186,7 +186,7 @@ public record RestoreReader(ClusterState state) {
     return new SuspendedAccessKey(
         id,
         account.accountId(),
-        Open.of(account.role()),
+        OpenEnum.of(account.role()),
         key.flatMap(Account.StoredAccessKey::scope).map(AccessScope::json),
         key.flatMap(Account.StoredAccessKey::expiresAt),
         key.flatMap(Account.StoredAccessKey::description));
@@ -197,7 +197,7 @@ public record RestoreReader(ClusterState state) {
         .filter(operation -> operation.kind() instanceof Operation.KeyChange)
         .filter(operation -> operation.endedAt().equals(Optional.of(restore.at())))
         .filter(operation -> operation.state() == OperationState.FAILED)
-        .map(operation -> CatalogViews.operation(state, operation))
+        .map(operation -> CatalogJsonMapper.operation(state, operation))
         .toList();
   }
 
@@ -216,6 +216,6 @@ public record RestoreReader(ClusterState state) {
         restore.compared().contains(region),
         state
             .operation(restore.comparisonOf(region))
-            .map(found -> CatalogViews.operation(state, found)));
+            .map(found -> CatalogJsonMapper.operation(state, found)));
   }
 }

@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.time.Instant;
 import java.util.Comparator;
@@ -40,7 +40,7 @@ record WaitingReasons(
   }
 
   private static FailureJson reason(FailureCode code, String message) {
-    return new FailureJson(Open.of(code), message, FailureAdvice.meanwhile(code));
+    return new FailureJson(OpenEnum.of(code), message, FailureAdvice.whileWaiting(code));
   }
 
   private Optional<FailureJson> off(TargetCopy target) {
@@ -60,11 +60,11 @@ record WaitingReasons(
   }
 
   private Optional<FailureJson> held(TargetCopy target) {
-    return target.state().isEnd() || !Restore.holds(state, target.region())
+    return target.state().isEnd() || !Restore.awaitsComparison(state, target.region())
         ? Optional.empty()
         : Optional.of(
             new FailureJson(
-                Open.of(FailureCode.REGION_RESTORED),
+                OpenEnum.of(FailureCode.REGION_RESTORED),
                 Restore.WAITS,
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
   }
@@ -93,7 +93,7 @@ record WaitingReasons(
             && progress.isAbandoned(target, now)
         ? Optional.of(
             new FailureJson(
-                Open.of(FailureCode.NO_DATA),
+                OpenEnum.of(FailureCode.NO_DATA),
                 "no data arrives from its import",
                 FailureAdvice.of(FailureCode.NO_DATA)))
         : Optional.empty();

@@ -6,9 +6,9 @@ import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.account.NonceLog;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.model.IdSource;
+import io.sealift.net.kafka.ClockSafeClient;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.SteadyClient;
 import io.sealift.net.kafka.TopicReader;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
@@ -52,7 +52,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
   private final Map<String, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
-  private final SteadyClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
   // The producer blocks while it has no metadata, so it must not run on a thread that serves
   // requests.
   private final ThreadPoolExecutor sending =
@@ -78,7 +78,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis());
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) TIMEOUT.toMillis() / 2);
 
-    this.producer = SteadyClient.producer(properties);
+    this.producer = ClockSafeClient.producer(properties);
     this.reader =
         TopicReader.following(
             Optional.of(clock.instant().minus(STILL_COUNTS)),
@@ -88,9 +88,11 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
             this::read);
   }
 
-  /** Waits until all nonces are known that other coordinators claimed before the start. 
- * @throws TimeoutException if reading the topic makes no progress for {@code timeout}
- */
+  /**
+   * Waits until all nonces are known that other coordinators claimed before the start.
+   *
+   * @throws TimeoutException if reading the topic makes no progress for {@code timeout}
+   */
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     reader.awaitCaughtUp(timeout);
   }
@@ -109,7 +111,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   }
 
   @Override
-  public void tell(String accessKeyId, String nonce, Instant expires) {
+  public void announce(String accessKeyId, String nonce, Instant expires) {
     send(new NonceClaim(accessKeyId, nonce, expires, ids.next()));
   }
 
@@ -171,7 +173,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
         throw new MessageFormatException("message is empty");
       }
       NonceClaim claim = codec.decode(value);
-      boolean isFirst = nonces.heard(claim, clock.instant());
+      boolean isFirst = nonces.applyClaim(claim, clock.instant());
       CompletableFuture<Boolean> asked = waiting.get(claim.claimId());
       if (asked != null) {
         asked.complete(isFirst);

@@ -2,21 +2,21 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.KeyAlias;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -37,7 +37,7 @@ public record AccountResources(ClusterState state, AccountId account) {
         .account(account)
         .filter(found -> found.role() == AccountRole.ADMINISTRATOR)
         .isEmpty()) {
-      throw new RefusedException(Reason.NOT_ADMINISTRATOR, "account");
+      throw new RefusedException(RefusalReason.NOT_ADMINISTRATOR, "account");
     }
   }
 
@@ -58,7 +58,7 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   public static RefusedException noImage(String id) {
-    return new RefusedException(Reason.NO_SUCH_IMAGE, "imageId", id);
+    return new RefusedException(RefusalReason.NO_SUCH_IMAGE, "imageId", id);
   }
 
   public Optional<Snapshot> snapshot(String id) {
@@ -72,7 +72,7 @@ public record AccountResources(ClusterState state, AccountId account) {
    */
   public Snapshot requireSnapshot(String id) {
     return snapshot(id)
-        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, "snapshotId", id));
+        .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, "snapshotId", id));
   }
 
   /** Returns the disks of one of the account's images in the region. All of them are available. */
@@ -81,7 +81,8 @@ public record AccountResources(ClusterState state, AccountId account) {
         image(imageId)
             .filter(found -> found.region().equals(region))
             .orElseThrow(
-                () -> new RefusedException(Reason.NO_SUCH_IMAGE, field, in(imageId, region)));
+                () ->
+                    new RefusedException(RefusalReason.NO_SUCH_IMAGE, field, in(imageId, region)));
     image.snapshots().forEach(disk -> requireAvailable(field, disk));
     return image.snapshots();
   }
@@ -92,7 +93,9 @@ public record AccountResources(ClusterState state, AccountId account) {
         .filter(found -> found.region().equals(region))
         .map(found -> requireAvailable(field, found.snapshotId()))
         .orElseThrow(
-            () -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, field, in(snapshotId, region)));
+            () ->
+                new RefusedException(
+                    RefusalReason.NO_SUCH_SNAPSHOT, field, in(snapshotId, region)));
   }
 
   static String in(String id, RegionId region) {
@@ -103,8 +106,8 @@ public record AccountResources(ClusterState state, AccountId account) {
     Snapshot snapshot =
         state
             .snapshot(id)
-            .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, field, id));
-    UsableImages.require(state, field, snapshot);
+            .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, field, id));
+    ImageUsabilityRules.require(state, field, snapshot);
     return snapshot;
   }
 
@@ -134,7 +137,7 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   static RefusedException noKey(String field, String id) {
-    return new RefusedException(Reason.NO_SUCH_KEY, field, "there is no key " + id);
+    return new RefusedException(RefusalReason.NO_SUCH_KEY, field, "there is no key " + id);
   }
 
   /**
@@ -168,7 +171,7 @@ public record AccountResources(ClusterState state, AccountId account) {
     Optional<RegionKey> known = state.key(id);
     if (known.filter(RegionKey::isOfRegion).isPresent()) {
       throw new RefusedException(
-          Reason.NO_SUCH_KEY,
+          RefusalReason.NO_SUCH_KEY,
           field,
           "key %s belongs to the region; for its service key, give %s"
               .formatted(id, KeyReference.SERVICE));
@@ -176,20 +179,20 @@ public record AccountResources(ClusterState state, AccountId account) {
     KeyDescription key = key(id).orElseThrow(() -> noKey(field, id));
     if (!key.region().equals(region)) {
       throw new RefusedException(
-          Reason.NO_SUCH_KEY,
+          RefusalReason.NO_SUCH_KEY,
           field,
           "key %s is in region %s, not in %s".formatted(id, key.region(), region));
     }
     if (!known.orElseThrow().missingVersions().isEmpty()) {
       throw new RefusedException(
-          Reason.KEY_NOT_ENABLED,
+          RefusalReason.KEY_NOT_ENABLED,
           field,
           KeyDisplayNames.nameOf(state, key.keyId()),
           "missing from the key ring of region " + region);
     }
     if (key.state() != KeyState.ENABLED) {
       throw new RefusedException(
-          Reason.KEY_NOT_ENABLED,
+          RefusalReason.KEY_NOT_ENABLED,
           field,
           KeyDisplayNames.nameOf(state, KeyReference.of(key.keyId())),
           key.state().words());
@@ -203,14 +206,14 @@ public record AccountResources(ClusterState state, AccountId account) {
         state.images().named(account, region, name).stream()
             .anyMatch(id -> !butFor.equals(Optional.of(id)));
     if (taken) {
-      throw new RefusedException(Reason.NAME_TAKEN, field, name, region);
+      throw new RefusedException(RefusalReason.NAME_TAKEN, field, name, region);
     }
   }
 
   /** Refuses another image if the account has reached its limit of images in the region. */
   void requireRoom(String field, RegionId region, int maxImages) {
     if (state.images().count(account, region) >= maxImages) {
-      throw new RefusedException(Reason.TOO_MANY_IMAGES, field, maxImages, region);
+      throw new RefusedException(RefusalReason.TOO_MANY_IMAGES, field, maxImages, region);
     }
   }
 
@@ -220,7 +223,7 @@ public record AccountResources(ClusterState state, AccountId account) {
 
   void requireGroup(String field, Optional<String> group) {
     if (group.isPresent() && !hasGroup(group.get())) {
-      throw new RefusedException(Reason.NO_SUCH_GROUP, field, group.get());
+      throw new RefusedException(RefusalReason.NO_SUCH_GROUP, field, group.get());
     }
   }
 
@@ -241,7 +244,8 @@ public record AccountResources(ClusterState state, AccountId account) {
     copyOf(imageId, Optional.of(target))
         .ifPresent(
             running -> {
-              throw new RefusedException(Reason.COPY_RUNNING, field, running.jobId(), target);
+              throw new RefusedException(
+                  RefusalReason.COPY_RUNNING, field, running.jobId(), target);
             });
   }
 
@@ -252,7 +256,7 @@ public record AccountResources(ClusterState state, AccountId account) {
   void requireNotCopied(String field, SnapshotId snapshotId) {
     Optional<TargetCopy> open = state.references().copiesOf(snapshotId, account).findFirst();
     if (open.isPresent()) {
-      throw new RefusedException(Reason.SNAPSHOT_BEING_COPIED, field, open.get().jobId());
+      throw new RefusedException(RefusalReason.SNAPSHOT_BEING_COPIED, field, open.get().jobId());
     }
   }
 
@@ -260,8 +264,8 @@ public record AccountResources(ClusterState state, AccountId account) {
    * Returns the key that the rule of a name has for a region. It is used if the request names no
    * key.
    */
-  Optional<KeyReference> ruleKey(String field, NameId nameId, RegionId region) {
-    return new NamedVersions(state, nameId)
+  Optional<KeyReference> ruleKey(String field, ImageNameId nameId, RegionId region) {
+    return new ImageVersions(state, nameId)
         .rule()
         .map(rule -> rule.keyIn(region))
         .filter(key -> !key.equals(KeyReference.DEFAULT))

@@ -16,7 +16,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.ResourceGroup;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;
@@ -111,7 +111,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
     if (scope.onlySeeds() && (scope.regions().isEmpty() || scope.images().isEmpty())) {
       throw RefusedException.invalid("allow", "a seed key must name its regions and its images");
     }
-    if (scope.words().getBytes(UTF_8).length > MAX_SCOPE_BYTES) {
+    if (scope.describe().getBytes(UTF_8).length > MAX_SCOPE_BYTES) {
       throw RefusedException.invalid(
           "scope", "has more than %d bytes of names; use several keys".formatted(MAX_SCOPE_BYTES));
     }
@@ -169,7 +169,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
         keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
       }
     }
-    AccessKeyLegacy legacy = new AccessKeyLegacy(state, account.accountId(), request.accessKeyId());
+    AccessKeyResources legacy =
+        new AccessKeyResources(state, account.accountId(), request.accessKeyId());
     // A deleted key can still be disabled, to distrust its versions if a theft is noticed late.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
@@ -183,7 +184,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
                 keys.replaceAll(
                     key ->
                         request.successor().equals(Optional.of(key.id()))
-                            ? JoinedKeys.successor(old, key)
+                            ? JoinedMachineKeys.successor(old, key)
                             : key));
     Account changed = account.withAccessKeys(keys);
     if (!isAdministeredWith(state, changed)) {
@@ -193,7 +194,7 @@ public record AccountRules(ClusterState state, AccountId caller) {
     }
     // The suspension is removed too, because the confirmation of a restore would enable the key
     // again.
-    String suspension = Suspended.AccessKey.key(request.accessKeyId());
+    String suspension = SuspendedRight.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),
         Stream.<Entity>concat(Stream.of(changed), legacy.after(request)).toList(),

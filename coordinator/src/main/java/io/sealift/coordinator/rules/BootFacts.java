@@ -6,7 +6,7 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.BootFindings.Firmware;
 import io.sealift.protocol.api.Build;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ record BootFacts(VersionId version, Traits traits) {
    * are withdrawn, because its facts may be the reason for the rollback. An unsigned one never
    * counts, because it may come from a stolen key.
    */
-  static Optional<BootFacts> ofNewest(NamedVersions named) {
+  static Optional<BootFacts> ofNewest(ImageVersions named) {
     List<Version> known =
         named.newestFirst().filter(version -> !version.has(Version.Status.UNSIGNED)).toList();
     return ofFirstFinished(
@@ -35,7 +35,7 @@ record BootFacts(VersionId version, Traits traits) {
   }
 
   private static Optional<BootFacts> ofFirstFinished(
-      NamedVersions named, Stream<Version> versions) {
+      ImageVersions named, Stream<Version> versions) {
     return versions
         .flatMap(
             version ->

@@ -3,7 +3,7 @@ package io.sealift.coordinator.rules;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +18,8 @@ import java.util.Set;
  * @param maxShares accounts that one image can be shared with
  * @param encryptedRegions regions that require encryption under a customer or service key; it is
  *     also their default
- * @param transfers the first rule that fits a copy counts; without one, it is {@link Transfer#AUTO}
+ * @param transfers the first rule that fits a copy counts; without one, it is {@link
+ *     TransferMode#AUTO}
  */
 public record CatalogPolicy(
     TagInheritance inheritance,
@@ -47,17 +48,18 @@ public record CatalogPolicy(
   }
 
   /** Returns how blocks are sent by default. Imports and exports name their region twice. */
-  public Transfer transfer(AccountId account, RegionId from, RegionId to) {
+  public TransferMode transfer(AccountId account, RegionId from, RegionId to) {
     return transfers.stream()
         .filter(rule -> rule.fits(account, from, to))
         .findFirst()
         .map(TransferRule::transfer)
-        .orElse(Transfer.AUTO);
+        .orElse(TransferMode.AUTO);
   }
 
   /** Returns the user's choice, or else the default. Refuses a choice that the setting forbids. */
-  Transfer transfer(AccountId account, RegionId from, RegionId to, Optional<Transfer> wanted) {
-    Transfer setting = transfer(account, from, to);
+  TransferMode transfer(
+      AccountId account, RegionId from, RegionId to, Optional<TransferMode> wanted) {
+    TransferMode setting = transfer(account, from, to);
     Optional<String> refusal = wanted.flatMap(mode -> mode.refusalUnder(setting));
     if (refusal.isPresent()) {
       throw RefusedException.forbidden("transfer", refusal.get());

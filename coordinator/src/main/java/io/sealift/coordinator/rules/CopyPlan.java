@@ -3,12 +3,12 @@ package io.sealift.coordinator.rules;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -48,14 +48,14 @@ public record CopyPlan(
       KeyReference keyReference,
       Image.Attributes attributes,
       Optional<Integer> retentionDays,
-      Transfer transfer,
+      TransferMode transfer,
       List<SnapshotId> bases,
       Optional<VersionId> version,
       Optional<Image> existing) {
 
     /** Whether the version is in the region already, so that nothing is copied. */
     public boolean isPresent() {
-      return existing.filter(image -> !NamedVersions.isVacant(image)).isPresent();
+      return existing.filter(image -> !ImageVersions.isFailedOrLost(image)).isPresent();
     }
 
     public Target {

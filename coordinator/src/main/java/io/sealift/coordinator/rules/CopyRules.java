@@ -10,12 +10,12 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,8 +67,8 @@ public final class CopyRules {
    * @param plan contains only the accepted targets
    * @param refused the refused targets with their reasons
    */
-  public record Survey(CopyPlan plan, Map<RegionId, Refusal> refused) {
-    public Survey {
+  public record DryRunResult(CopyPlan plan, Map<RegionId, Refusal> refused) {
+    public DryRunResult {
       refused = Map.copyOf(refused);
     }
   }
@@ -104,11 +104,11 @@ public final class CopyRules {
    *
    * @throws RefusedException only if the problem concerns the whole request.
    */
-  public Survey survey(CopyRequest request) {
+  public DryRunResult dryRun(CopyRequest request) {
     Map<RegionId, Refusal> refused = new HashMap<>();
     CopyPlan plan =
         plan(request, Set.of(), (region, refusal) -> refused.put(region, refusal.refusal()));
-    return new Survey(plan, refused);
+    return new DryRunResult(plan, refused);
   }
 
   private CopyPlan plan(CopyRequest request, Set<CopyOption> options, TargetRefusals refusals) {
@@ -118,16 +118,16 @@ public final class CopyRules {
     Source source = source(request, region, options);
     if (options.contains(CopyOption.LIMITED_SIZE) && source.diskBytes() > policy.maxImageBytes()) {
       throw new RefusedException(
-          Reason.IMAGE_TOO_LARGE, "imageId", source.diskBytes(), policy.maxImageBytes());
+          RefusalReason.IMAGE_TOO_LARGE, "imageId", source.diskBytes(), policy.maxImageBytes());
     }
-    Optional<Transfer> transfer = request.transfer().map(FieldRules::transfer);
-    CopyVersions versions = new CopyVersions(state, own.account(), options, regions);
+    Optional<TransferMode> transfer = request.transfer().map(FieldRules::transfer);
+    CopyVersionRules versions = new CopyVersionRules(state, own.account(), options, regions);
     List<CopyPlan.Target> targets = new ArrayList<>();
     for (int i = 0; i < regions.size(); i++) {
       try {
         RegionId to = regions.get(i);
         String field = "targets[" + i + "]";
-        RegionId from = Hubs.between(state, region, to).orElse(region);
+        RegionId from = HubRouting.between(state, region, to).orElse(region);
         CopyPlan.Target target =
             target(
                 field,
@@ -137,7 +137,7 @@ public final class CopyRules {
                 versions,
                 policy.transfer(own.account(), from, to, transfer));
         if (!target.isPresent()) {
-          Hubs.requireAtHub(state, field + ".region", source.snapshots(), to, regions);
+          HubRouting.requireAtHub(state, field + ".region", source.snapshots(), to, regions);
         }
         targets.add(target);
       } catch (RefusedException e) {
@@ -179,7 +179,7 @@ public final class CopyRules {
       String field = "targets[" + i + "].region";
       RegionId region =
           FieldRules.region(
-              Reason.UNKNOWN_TARGET_REGION, field, targets.get(i).region(), state.regions());
+              RefusalReason.UNKNOWN_TARGET_REGION, field, targets.get(i).region(), state.regions());
       if (!seen.add(region)) {
         throw RefusedException.invalid(field, region + " is named twice");
       }
@@ -218,14 +218,14 @@ public final class CopyRules {
 
   private void requireReady(CopySource source) {
     Image image = source.image();
-    if (image.isBeingMade() && image.source().isPresent()) {
+    if (image.isBeingCreated() && image.source().isPresent()) {
       throw new RefusedException(
-          Reason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
+          RefusalReason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
-    UsableImages.require(state, image);
+    ImageUsabilityRules.require(state, image);
     if (!source.isReady()) {
       throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), source.status());
+          RefusalReason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), source.status());
     }
   }
 
@@ -234,8 +234,8 @@ public final class CopyRules {
       CopyTargetRequest wanted,
       RegionId region,
       Source source,
-      CopyVersions versions,
-      Transfer transfer) {
+      CopyVersionRules versions,
+      TransferMode transfer) {
     Set<CopyOption> options = versions.options();
     requireEncryption(field, wanted, region, source);
     Image.Attributes attributes = attributes(field, wanted, source, options);
@@ -270,7 +270,7 @@ public final class CopyRules {
       if (needsReason
           && source.image().get().needsEncryption(region)
           && !wanted.encrypt().orElse(false)) {
-        throw new RefusedException(Reason.SAME_REGION, field + ".encrypt", region);
+        throw new RefusedException(RefusalReason.SAME_REGION, field + ".encrypt", region);
       }
       requireRoom(field, wanted, region, source.image().get().image(), options);
     }
@@ -285,19 +285,19 @@ public final class CopyRules {
       String field, CopyTargetRequest wanted, RegionId region, Source source) {
     boolean encrypt = wanted.encrypt().orElse(false);
     if (wanted.keyId().isPresent() && !encrypt) {
-      throw new RefusedException(Reason.KEY_WITHOUT_ENCRYPT, field + ".keyId");
+      throw new RefusedException(RefusalReason.KEY_WITHOUT_ENCRYPT, field + ".keyId");
     }
-    if (source.image().isPresent() && !source.image().get().reaches(region)) {
-      throw new RefusedException(Reason.SHARED_IMAGE_LEAVES_REGION, field + ".region");
+    if (source.image().isPresent() && !source.image().get().mayCopyTo(region)) {
+      throw new RefusedException(RefusalReason.SHARED_IMAGE_LEAVES_REGION, field + ".region");
     }
     if (source.image().isEmpty() && source.region().equals(region)) {
-      throw new RefusedException(Reason.SNAPSHOT_IN_SAME_REGION, field + ".region");
+      throw new RefusedException(RefusalReason.SNAPSHOT_IN_SAME_REGION, field + ".region");
     }
     if (source.hasOwnKey() && wanted.encrypt().equals(Optional.of(false))) {
-      throw new RefusedException(Reason.SOURCE_HAS_OWN_KEY, field + ".encrypt");
+      throw new RefusedException(RefusalReason.SOURCE_HAS_OWN_KEY, field + ".encrypt");
     }
     if (wanted.encrypt().equals(Optional.of(false)) && policy.encrypts(region)) {
-      throw new RefusedException(Reason.ENCRYPTION_REQUIRED, field + ".encrypt", region);
+      throw new RefusedException(RefusalReason.ENCRYPTION_REQUIRED, field + ".encrypt", region);
     }
   }
 
@@ -354,7 +354,11 @@ public final class CopyRules {
 
   /** Returns the disks of the older version that the request names, or none. */
   private List<SnapshotId> bases(
-      String field, CopyTargetRequest wanted, RegionId region, Source source, Transfer transfer) {
+      String field,
+      CopyTargetRequest wanted,
+      RegionId region,
+      Source source,
+      TransferMode transfer) {
     if (wanted.baseId().isEmpty()) {
       return List.of();
     }

@@ -38,7 +38,7 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
   }
 
   /** Whether the image may be copied to the region. A shared image must stay in its region. */
-  public boolean reaches(RegionId target) {
+  public boolean mayCopyTo(RegionId target) {
     return relation == Relation.OWN || image.region().equals(target);
   }
 

@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -17,7 +17,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.time.Instant;
 import java.util.HashSet;
@@ -79,7 +79,7 @@ public final class CreateImageRules {
             snapshots.get(0).jobId(),
             Optional.empty(),
             now,
-            Numbering.next(state, account, request.traits(), request.name())
+            VersionNumbering.next(state, account, request.traits(), request.name())
                 .orElse(VersionId.unnamed(account, id)));
     ImageProfile profile =
         new ImageProfile(id, ImageProfile.Status.CURRENT, traits(state, image, request.traits()));
@@ -93,13 +93,13 @@ public final class CreateImageRules {
   private static Traits traits(ClusterState state, Image image, Traits stated) {
     SnapshotId system = image.snapshots().get(0);
     Optional<BootFacts> ofDisk =
-        state.images().madeOf(system).stream()
+        state.images().usingSnapshot(system).stream()
             .flatMap(id -> state.image(id).stream())
             .filter(other -> other.snapshots().get(0).equals(system))
             .min(ImageIndex.NEWEST_FIRST)
             .map(other -> BootFacts.of(state, other));
     Optional<BootFacts> before =
-        BootFacts.ofNewest(new NamedVersions(state, image.version().nameId()));
+        BootFacts.ofNewest(new ImageVersions(state, image.version().nameId()));
     return Stream.concat(ofDisk.stream(), before.stream())
         .map(BootFacts::traits)
         .reduce(stated, Traits::inheriting);
@@ -113,7 +113,7 @@ public final class CreateImageRules {
   private static void requireSame(Image image, CreateImageRequest request, List<SnapshotId> ids) {
     if (!image.attributes().name().equals(request.name().orElse(""))
         || !image.snapshots().equals(ids)) {
-      throw new RefusedException(Reason.TOKEN_REUSED, "requestToken", image.jobId());
+      throw new RefusedException(RefusalReason.TOKEN_REUSED, "requestToken", image.jobId());
     }
   }
 
@@ -129,11 +129,11 @@ public final class CreateImageRules {
     if (named.isEmpty()
         || named.size() > SnapshotGeometry.MAX_DISKS
         || new HashSet<>(named).size() < named.size()) {
-      throw new RefusedException(Reason.WRONG_DISKS, "snapshotIds", named.size());
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "snapshotIds", named.size());
     }
     List<Snapshot> found = named.stream().map(id -> snapshot(own, region, id)).toList();
     if (found.stream().map(Snapshot::keyReference).distinct().count() > 1) {
-      throw new RefusedException(Reason.DIFFERENT_KEYS, "snapshotIds");
+      throw new RefusedException(RefusalReason.DIFFERENT_KEYS, "snapshotIds");
     }
     return found;
   }
@@ -142,8 +142,9 @@ public final class CreateImageRules {
     Snapshot snapshot =
         own.snapshot(id)
             .filter(candidate -> candidate.region().equals(region))
-            .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_SNAPSHOT, "snapshotIds", id));
-    UsableImages.require(own.state(), "snapshotIds", snapshot);
+            .orElseThrow(
+                () -> new RefusedException(RefusalReason.NO_SUCH_SNAPSHOT, "snapshotIds", id));
+    ImageUsabilityRules.require(own.state(), "snapshotIds", snapshot);
     return snapshot;
   }
 }

@@ -8,12 +8,12 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
@@ -29,16 +29,17 @@ public final class DeletionRules {
    * @throws RefusedException with {@code UNKNOWN_REGION}, {@code NO_SUCH_IMAGE}, {@code
    *     NOT_A_COPY}, {@code COPY_COMPLETED} or {@code COPY_FAILED}
    */
-  public static Image cancelled(ClusterState state, AccountId account, CancelCopy request) {
+  public static Image requireCancellableCopy(
+      ClusterState state, AccountId account, CancelCopy request) {
     String region = FieldRules.region("region", request.region(), state.regions()).value();
     Image image =
         new AccountResources(state, account).requireImage(Optional.of(region), request.imageId());
     if (image.source().isEmpty()) {
-      throw new RefusedException(Reason.NOT_A_COPY, "imageId", image.imageId());
+      throw new RefusedException(RefusalReason.NOT_A_COPY, "imageId", image.imageId());
     }
-    if (!image.isBeingMade()) {
+    if (!image.isBeingCreated()) {
       throw new RefusedException(
-          image.isFinished() ? Reason.COPY_COMPLETED : Reason.COPY_FAILED, "imageId");
+          image.isFinished() ? RefusalReason.COPY_COMPLETED : RefusalReason.COPY_FAILED, "imageId");
     }
     return image;
   }
@@ -50,7 +51,7 @@ public final class DeletionRules {
    *     IMAGE_BEING_IMPORTED}, {@code IMAGE_SHARED} or {@code IMAGE_HELD}, or with {@code CONFLICT}
    *     if a pin or a replication rule keeps the image
    */
-  public static Image image(
+  public static Image requireDeletableImage(
       ClusterState state, AccountId account, CatalogCommand.DeleteImage request) {
     Image image =
         new AccountResources(state, account).requireImage(request.region(), request.imageId());
@@ -67,7 +68,7 @@ public final class DeletionRules {
    *
    * @throws RefusedException with {@code CONFLICT}
    */
-  public static void requireRuleStays(NamedVersions named) {
+  public static void requireRuleStays(ImageVersions named) {
     if (named.rule().isPresent() && named.newestFirst().limit(2).count() == 1) {
       throw RefusedException.conflict(
               "imageId",
@@ -87,7 +88,7 @@ public final class DeletionRules {
    * @throws RefusedException with {@code CONFLICT}
    */
   public static void requireNotKept(ClusterState state, Image image) {
-    NamedVersions named = new NamedVersions(state, image.version().nameId());
+    ImageVersions named = new ImageVersions(state, image.version().nameId());
     boolean isLast =
         image.isFinished() && named.images(image.version()).filter(Image::isFinished).count() == 1;
     if (isLast && Version.of(state, image.version()).pinned()) {
@@ -105,7 +106,7 @@ public final class DeletionRules {
         image.status() == ImageStatus.AVAILABLE
             && rule.get().covers(image.region())
             && named.in(image.version(), image.region()).equals(Optional.of(image))
-            && KeptVersions.of(named, rule.get()).wants(image.version(), image.region());
+            && RetainedVersions.of(named, rule.get()).wants(image.version(), image.region());
     boolean isLastOfLatest =
         isLast && named.latest().map(Version::id).equals(Optional.of(image.version()));
     if (wouldReturn || isLastOfLatest) {
@@ -133,9 +134,11 @@ public final class DeletionRules {
   private static void requireIdle(ClusterState state, Image image) {
     AccountResources own = new AccountResources(state, image.account());
     ImageId id = image.imageId();
-    if (image.isBeingMade()) {
+    if (image.isBeingCreated()) {
       throw new RefusedException(
-          image.source().isPresent() ? Reason.IMAGE_BEING_COPIED : Reason.IMAGE_BEING_IMPORTED,
+          image.source().isPresent()
+              ? RefusalReason.IMAGE_BEING_COPIED
+              : RefusalReason.IMAGE_BEING_IMPORTED,
           "imageId",
           id,
           image.jobId());
@@ -143,7 +146,8 @@ public final class DeletionRules {
     own.copyOf(id, Optional.empty())
         .ifPresent(
             copy -> {
-              throw new RefusedException(Reason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
+              throw new RefusedException(
+                  RefusalReason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
             });
 
     // A share of all versions does not prevent the deletion, because it would switch retention off.
@@ -155,7 +159,7 @@ public final class DeletionRules {
                 .anyMatch(share -> share.subject().number().isPresent());
     if (isVersionShared
         || (image.isFinished() && !state.shares().naming(Share.Subject.of(id)).isEmpty())) {
-      throw new RefusedException(Reason.IMAGE_SHARED, "imageId", id);
+      throw new RefusedException(RefusalReason.IMAGE_SHARED, "imageId", id);
     }
   }
 
@@ -173,7 +177,7 @@ public final class DeletionRules {
         .disks(state)
         .filter(snapshot -> image.status() != ImageStatus.LOST || snapshot.isLost())
         .map(Snapshot::snapshotId)
-        .filter(id -> Set.of(image.imageId()).containsAll(state.images().madeOf(id)))
+        .filter(id -> Set.of(image.imageId()).containsAll(state.images().usingSnapshot(id)))
         .toList();
   }
 
@@ -183,14 +187,15 @@ public final class DeletionRules {
    * @throws RefusedException with {@code NO_SUCH_SNAPSHOT}, {@code SNAPSHOT_USED} or {@code
    *     SNAPSHOT_BEING_COPIED}
    */
-  public static Snapshot snapshot(ClusterState state, AccountId account, String id) {
+  public static Snapshot requireDeletableSnapshot(
+      ClusterState state, AccountId account, String id) {
     AccountResources own = new AccountResources(state, account);
     Snapshot snapshot = own.requireSnapshot(id);
-    state.images().madeOf(snapshot.snapshotId()).stream()
+    state.images().usingSnapshot(snapshot.snapshotId()).stream()
         .findFirst()
         .ifPresent(
             image -> {
-              throw new RefusedException(Reason.SNAPSHOT_USED, "snapshotId", image);
+              throw new RefusedException(RefusalReason.SNAPSHOT_USED, "snapshotId", image);
             });
     own.requireNotCopied("snapshotId", snapshot.snapshotId());
     return snapshot;

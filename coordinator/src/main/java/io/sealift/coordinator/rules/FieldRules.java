@@ -4,10 +4,10 @@ import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.model.RegionId;
 import io.sealift.model.RequestToken;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,37 +31,47 @@ public final class FieldRules {
   private static final int MAX_PRIORITY = 9;
   private static final int MAX_RETENTION_DAYS = 65_536;
 
-  /** The lowest rate limit, in bytes per second. At a lower rate, a block would not arrive within agents' time limits. */
+  /**
+   * The lowest rate limit, in bytes per second. At a lower rate, a block would not arrive within
+   * agents' time limits.
+   */
   private static final long LEAST_RATE = RateLimit.LOWEST.bytesPerSecond();
 
   private FieldRules() {}
 
-/** Parses a request token.
- * @throws RefusedException with {@code MALFORMED_TOKEN}
- */
+  /**
+   * Parses a request token.
+   *
+   * @throws RefusedException with {@code MALFORMED_TOKEN}
+   */
   public static RequestToken token(String value) {
     try {
       return new RequestToken(value);
     } catch (IllegalArgumentException e) {
       throw new RefusedException(
-          Reason.MALFORMED_TOKEN, "requestToken", String.valueOf(e.getMessage()));
+          RefusalReason.MALFORMED_TOKEN, "requestToken", String.valueOf(e.getMessage()));
     }
   }
 
-  /** Returns the region with this id. 
- *
- * @throws RefusedException with the reason {@code unknown} if the cluster has no such region */
-  public static RegionId region(Reason unknown, String field, String value, Set<RegionId> known) {
+  /**
+   * Returns the region with this id.
+   *
+   * @throws RefusedException with the reason {@code unknown} if the cluster has no such region
+   */
+  public static RegionId region(
+      RefusalReason unknown, String field, String value, Set<RegionId> known) {
     return parsed(value)
         .filter(known::contains)
         .orElseThrow(() -> new RefusedException(unknown, field, value, words(known)));
   }
 
-/** Returns the region with this id.
- * @throws RefusedException with {@code UNKNOWN_REGION} if the cluster has no such region
- */
+  /**
+   * Returns the region with this id.
+   *
+   * @throws RefusedException with {@code UNKNOWN_REGION} if the cluster has no such region
+   */
   public static RegionId region(String field, String value, Set<RegionId> known) {
-    return region(Reason.UNKNOWN_REGION, field, value, known);
+    return region(RefusalReason.UNKNOWN_REGION, field, value, known);
   }
 
   private static Optional<RegionId> parsed(String region) {
@@ -76,14 +86,16 @@ public final class FieldRules {
     return regions.stream().map(RegionId::value).sorted().collect(Collectors.joining(", "));
   }
 
-/** Checks the length, characters and prefix of a name.
- * @throws RefusedException with {@code MALFORMED_NAME}
- */
+  /**
+   * Checks the length, characters and prefix of a name.
+   *
+   * @throws RefusedException with {@code MALFORMED_NAME}
+   */
   public static void name(String field, String value) {
-    name(Reason.MALFORMED_NAME, field, value);
+    name(RefusalReason.MALFORMED_NAME, field, value);
   }
 
-  static void name(Reason malformed, String field, String value) {
+  static void name(RefusalReason malformed, String field, String value) {
     if (value.length() < 2 || value.length() > MAX_NAME) {
       throw new RefusedException(
           malformed, field, "must have 2 to 128 characters, has " + value.length());
@@ -94,7 +106,7 @@ public final class FieldRules {
     if (isUrl(value)) {
       throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
     }
-    if (!NAME_CHARACTERS.matcher(value).matches() || !ForeignText.isPrintable(value)) {
+    if (!NAME_CHARACTERS.matcher(value).matches() || !TextSanitizer.isPrintable(value)) {
       throw new RefusedException(
           malformed,
           field,
@@ -109,12 +121,12 @@ public final class FieldRules {
       problem = Optional.of("must have 2 to 256 characters, has " + text.length());
     } else if (text.startsWith("http://") || text.startsWith("https://")) {
       problem = Optional.of("must not start with 'http://' or 'https://'");
-    } else if (!ForeignText.isPrintable(text)) {
-      problem = Optional.of(ForeignText.REFUSAL);
+    } else if (!TextSanitizer.isPrintable(text)) {
+      problem = Optional.of(TextSanitizer.REFUSAL);
     }
     problem.ifPresent(
         reason -> {
-          throw new RefusedException(Reason.MALFORMED_DESCRIPTION, field, reason);
+          throw new RefusedException(RefusalReason.MALFORMED_DESCRIPTION, field, reason);
         });
   }
 
@@ -126,7 +138,7 @@ public final class FieldRules {
     requirePrintable("label", text);
   }
 
-  static Transfer transfer(String text) {
+  static TransferMode transfer(String text) {
     try {
       return TransferRule.mode(text);
     } catch (IllegalArgumentException e) {
@@ -135,54 +147,57 @@ public final class FieldRules {
   }
 
   /** Checks a copy or an import that names an older version. */
-  static void requireBaseAllowed(String field, Transfer transfer) {
-    if (transfer == Transfer.FULL) {
+  static void requireBaseAllowed(String field, TransferMode transfer) {
+    if (transfer == TransferMode.FULL) {
       throw RefusedException.invalid(field, "a full transfer uses no older version");
     }
   }
 
-  /** Refuses characters that control a terminal or a page. 
- * @throws RefusedException with {@code INVALID}
- */
+  /**
+   * Refuses characters that control a terminal or a page.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
   public static void requirePrintable(String field, String text) {
-    if (!ForeignText.isPrintable(text)) {
-      throw RefusedException.invalid(field, ForeignText.REFUSAL);
-    }
-  }
-
-/** Checks the tags of a new object.
- * @throws RefusedException with {@code TOO_MANY_TAGS}, {@code MALFORMED_TAG_KEY} or {@code MALFORMED_TAG_VALUE}
- */
-  public static void newTags(String field, Map<String, String> tags) {
-    addedTags(field, tags);
-    if (tags.values().stream().anyMatch(FieldRules::isReserved)) {
-      throw new RefusedException(Reason.MALFORMED_TAG_VALUE, field + " value", RESERVED);
+    if (!TextSanitizer.isPrintable(text)) {
+      throw RefusedException.invalid(field, TextSanitizer.REFUSAL);
     }
   }
 
   /**
-   * Checks tags that are added to an existing object. Their values may have reserved prefixes.
+   * Checks the tags of a new object.
+   *
+   * @throws RefusedException with {@code TOO_MANY_TAGS}, {@code MALFORMED_TAG_KEY} or {@code
+   *     MALFORMED_TAG_VALUE}
    */
-  static void addedTags(String field, Map<String, String> tags) {
-    if (tags.size() > MAX_TAGS) {
-      throw new RefusedException(Reason.TOO_MANY_TAGS, field, tags.size());
-    }
-    for (Map.Entry<String, String> tag : tags.entrySet()) {
-      tagPart(Reason.MALFORMED_TAG_KEY, field + " key", tag.getKey(), 1);
-      if (isReserved(tag.getKey())) {
-        throw new RefusedException(Reason.MALFORMED_TAG_KEY, field + " key", RESERVED);
-      }
-      tagPart(Reason.MALFORMED_TAG_VALUE, field + " value", tag.getValue(), 0);
+  public static void newTags(String field, Map<String, String> tags) {
+    addedTags(field, tags);
+    if (tags.values().stream().anyMatch(FieldRules::isReserved)) {
+      throw new RefusedException(RefusalReason.MALFORMED_TAG_VALUE, field + " value", RESERVED);
     }
   }
 
-  private static void tagPart(Reason malformed, String field, String text, int least) {
+  /** Checks tags that are added to an existing object. Their values may have reserved prefixes. */
+  static void addedTags(String field, Map<String, String> tags) {
+    if (tags.size() > MAX_TAGS) {
+      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, tags.size());
+    }
+    for (Map.Entry<String, String> tag : tags.entrySet()) {
+      tagPart(RefusalReason.MALFORMED_TAG_KEY, field + " key", tag.getKey(), 1);
+      if (isReserved(tag.getKey())) {
+        throw new RefusedException(RefusalReason.MALFORMED_TAG_KEY, field + " key", RESERVED);
+      }
+      tagPart(RefusalReason.MALFORMED_TAG_VALUE, field + " value", tag.getValue(), 0);
+    }
+  }
+
+  private static void tagPart(RefusalReason malformed, String field, String text, int least) {
     if (text.length() < least || text.length() > MAX_TAG) {
       throw new RefusedException(
           malformed, field, "must have %d to 128 characters".formatted(least));
     }
-    if (!ForeignText.isPrintable(text)) {
-      throw new RefusedException(malformed, field, ForeignText.REFUSAL);
+    if (!TextSanitizer.isPrintable(text)) {
+      throw new RefusedException(malformed, field, TextSanitizer.REFUSAL);
     }
     if (isUrl(text)) {
       throw new RefusedException(malformed, field, "must not contain 'http://' or 'https://'");
@@ -195,42 +210,47 @@ public final class FieldRules {
     Map<String, String> all = new LinkedHashMap<>(first);
     all.putAll(second);
     if (all.size() > MAX_TAGS) {
-      throw new RefusedException(Reason.TOO_MANY_TAGS, field, all.size());
+      throw new RefusedException(RefusalReason.TOO_MANY_TAGS, field, all.size());
     }
     return all;
   }
 
-/** Checks and returns a snapshot's retention period.
- * @throws RefusedException with {@code MALFORMED_RETENTION} unless it is 1 to 65,536 days
- */
+  /**
+   * Checks and returns a snapshot's retention period.
+   *
+   * @throws RefusedException with {@code MALFORMED_RETENTION} unless it is 1 to 65,536 days
+   */
   public static Optional<Integer> retention(String field, Optional<Integer> days) {
     if (days.isPresent() && (days.get() < 1 || days.get() > MAX_RETENTION_DAYS)) {
-      throw new RefusedException(Reason.MALFORMED_RETENTION, field, days.get());
+      throw new RefusedException(RefusalReason.MALFORMED_RETENTION, field, days.get());
     }
     return days;
   }
 
   static void traits(Traits traits) {
-    traits.family().ifPresent(family -> name(Reason.MALFORMED_FAMILY, "family", family));
-    label(Reason.MALFORMED_PLATFORM, "platform", traits.platform());
-    label(Reason.MALFORMED_VERSION, "version", traits.version());
+    traits.family().ifPresent(family -> name(RefusalReason.MALFORMED_FAMILY, "family", family));
+    label(RefusalReason.MALFORMED_PLATFORM, "platform", traits.platform());
+    label(RefusalReason.MALFORMED_VERSION, "version", traits.version());
   }
 
-  private static void label(Reason malformed, String field, Optional<String> text) {
+  private static void label(RefusalReason malformed, String field, Optional<String> text) {
     if (text.isPresent() && !LABEL.matcher(text.get()).matches()) {
       throw new RefusedException(malformed, field);
     }
   }
 
-  static void oneOf(Reason malformed, String field, Optional<String> value, List<String> words) {
+  static void oneOf(
+      RefusalReason malformed, String field, Optional<String> value, List<String> words) {
     if (value.isPresent() && !words.contains(value.get())) {
       throw new RefusedException(malformed, field, String.join(", ", words));
     }
   }
 
-/** Returns the given priority, or else the default.
- * @throws RefusedException with {@code INVALID} unless it is 0 to 9
- */
+  /**
+   * Returns the given priority, or else the default.
+   *
+   * @throws RefusedException with {@code INVALID} unless it is 0 to 9
+   */
   public static int priority(Optional<Integer> value, int otherwise) {
     int priority = value.orElse(otherwise);
     if (priority < 0 || priority > MAX_PRIORITY) {
@@ -239,9 +259,11 @@ public final class FieldRules {
     return priority;
   }
 
-/** Checks and returns a rate limit in bytes per second.
- * @throws RefusedException with {@code INVALID} if it is below 64 KiB per second
- */
+  /**
+   * Checks and returns a rate limit in bytes per second.
+   *
+   * @throws RefusedException with {@code INVALID} if it is below 64 KiB per second
+   */
   public static Optional<Long> rate(Optional<Long> value) {
     if (value.isPresent() && value.get() < LEAST_RATE) {
       throw RefusedException.invalid(

@@ -6,10 +6,10 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
-import io.sealift.protocol.api.Reason;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.List;
 import java.util.Optional;
 
@@ -47,10 +47,10 @@ public final class HoldRules {
     // source again.
     boolean readsSource =
         image.source().isPresent()
-            && (image.isBeingMade() || !Hold.on(state, image.imageId()).isEmpty());
+            && (image.isBeingCreated() || !Hold.on(state, image.imageId()).isEmpty());
     if (!image.isFinished() && !readsSource) {
       throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
+          RefusalReason.IMAGE_NOT_AVAILABLE, FIELD, image.imageId(), image.status());
     }
     if (Hold.on(state, image.imageId()).size() >= MAX_FOR_IMAGE
         || state.counts().holds(image.account()) >= MAX_FOR_ACCOUNT) {
@@ -73,7 +73,7 @@ public final class HoldRules {
   }
 
   private static void requireText(String field, String text, int most) {
-    if (text.isBlank() || text.length() > most || !ForeignText.isPrintable(text)) {
+    if (text.isBlank() || text.length() > most || !TextSanitizer.isPrintable(text)) {
       throw RefusedException.invalid(
           field, "must have 1 to %d printable characters".formatted(most));
     }
@@ -89,7 +89,8 @@ public final class HoldRules {
     if (!holds.isEmpty()) {
       Hold first = holds.get(0);
       String more = holds.size() > 1 ? " and %d more".formatted(holds.size() - 1) : "";
-      throw new RefusedException(Reason.IMAGE_HELD, FIELD, image.imageId(), first.place() + more)
+      throw new RefusedException(
+              RefusalReason.IMAGE_HELD, FIELD, image.imageId(), first.location() + more)
           .remedy(
               "without the file",
               "disk detach",
@@ -106,7 +107,7 @@ public final class HoldRules {
    * @throws RefusedException with {@code IMAGE_HELD}
    */
   public static void requireCancellable(ClusterState state, TargetCopy target) {
-    target.image(state).filter(Image::isBeingMade).ifPresent(image -> requireNone(state, image));
+    target.image(state).filter(Image::isBeingCreated).ifPresent(image -> requireNone(state, image));
   }
 
   /**
@@ -116,7 +117,7 @@ public final class HoldRules {
    * @throws RefusedException with {@code CONFLICT}
    */
   public static void requireNotReplaced(ClusterState state, Image image) {
-    Optional<Image> later = new NamedVersions(state, image.version().nameId()).replacement(image);
+    Optional<Image> later = new ImageVersions(state, image.version().nameId()).replacement(image);
     if (later.isPresent() && !Hold.on(state, image.imageId()).isEmpty()) {
       throw RefusedException.conflict(
           "jobId", "job %s has replaced this copy".formatted(later.get().jobId()));
@@ -138,13 +139,13 @@ public final class HoldRules {
   }
 
   /** Whether linked disks need any image of the version. Retention then keeps all of them. */
-  public static boolean keeps(NamedVersions named, VersionId version) {
+  public static boolean keeps(ImageVersions named, VersionId version) {
     return named.images(version).anyMatch(image -> !needing(named.state(), image).isEmpty());
   }
 
   private static boolean standsIn(Image image, Image held) {
-    return NamedVersions.isVacant(held)
-        && !NamedVersions.isVacant(image)
+    return ImageVersions.isFailedOrLost(held)
+        && !ImageVersions.isFailedOrLost(image)
         && ((held.region().equals(image.region()) && held.version().equals(image.version()))
             || held.source().filter(from -> from.imageId().equals(image.imageId())).isPresent());
   }

@@ -2,17 +2,17 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageName;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * @param number empty for the latest version; 0 if no version fits
  * @param image present if the user gave an id
  */
-public record ImageReference(NamedVersions named, Optional<Integer> number, Optional<Image> image) {
+public record ImageReference(ImageVersions named, Optional<Integer> number, Optional<Image> image) {
 
   private static final Pattern ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final String FIELD = "imageId";
@@ -47,7 +47,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
       VersionId version = byId.get().version();
       return Optional.of(
           new ImageReference(
-              new NamedVersions(state, version.nameId(), caller),
+              new ImageVersions(state, version.nameId(), caller),
               Optional.of(version.number()),
               byId));
     }
@@ -67,7 +67,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
     return (name.account().isEmpty()
             ? Optional.of(caller)
             : name.account().flatMap(state::account).map(Account::accountId))
-        .map(owner -> new NamedVersions(state, new NameId(owner, name.name()), caller))
+        .map(owner -> new ImageVersions(state, new ImageNameId(owner, name.name()), caller))
         .filter(named -> named.newestFirst().findAny().isPresent())
         .map(
             named ->
@@ -159,7 +159,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
       return named
           .latest()
           .or(() -> unfinished(any -> true))
-          .orElseThrow(() -> unreleased(Reason.NOT_FOUND, ""));
+          .orElseThrow(() -> unreleased(RefusalReason.NOT_FOUND, ""));
     }
     return number
         .filter(given -> given > 0)
@@ -194,7 +194,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
               () ->
                   unfinished(version -> named.in(version.id(), region).isPresent())
                       .flatMap(version -> named.in(version.id(), region)))
-          .orElseThrow(() -> unreleased(Reason.NOT_IN_REGION, " in region " + region));
+          .orElseThrow(() -> unreleased(RefusalReason.NOT_IN_REGION, " in region " + region));
     }
     return exactlyIn(region);
   }
@@ -212,7 +212,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
         .orElseThrow(
             () ->
                 new RefusedException(
-                    Reason.NOT_IN_REGION,
+                    RefusalReason.NOT_IN_REGION,
                     FIELD,
                     "region %s does not have %s; it is in: %s"
                         .formatted(
@@ -288,7 +288,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
         .newestFirst()
         .takeWhile(newest -> number.isEmpty() && newest.number() > found.version().number())
         .filter(newest -> newest.status().isOpen())
-        .filter(newest -> !named.images(newest.id()).allMatch(NamedVersions::isVacant))
+        .filter(newest -> !named.images(newest.id()).allMatch(ImageVersions::isFailedOrLost))
         .findFirst()
         .map(
             newest ->
@@ -308,7 +308,7 @@ public record ImageReference(NamedVersions named, Optional<Integer> number, Opti
         .findFirst();
   }
 
-  private RefusedException unreleased(Reason reason, String where) {
+  private RefusedException unreleased(RefusalReason reason, String where) {
     return new RefusedException(
             reason,
             FIELD,

@@ -4,10 +4,10 @@ import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.Version;
@@ -16,7 +16,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.util.HashSet;
 import java.util.List;
@@ -43,14 +43,14 @@ public final class ImageRules {
     AccountResources own = new AccountResources(state, account);
     requireWellFormed(change);
     Image image = own.requireImage(Optional.of(change.region()), change.imageId());
-    if (image.isBeingMade()) {
+    if (image.isBeingCreated()) {
       throw new RefusedException(
-          Reason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
+          RefusalReason.IMAGE_BEING_COPIED, "imageId", image.imageId(), image.jobId());
     }
     ImageProfile profile = ImageProfile.of(state, image.imageId());
     if (profile.traits().imdsSupport().equals(Optional.of("v2"))
         && change.imdsSupport().equals(Optional.of("v1"))) {
-      throw new RefusedException(Reason.IMDS_GOES_BACK, "imdsSupport");
+      throw new RefusedException(RefusalReason.IMDS_GOES_BACK, "imdsSupport");
     }
     change
         .name()
@@ -99,27 +99,36 @@ public final class ImageRules {
     // Refused, because the shares would no longer cover the image while their tickets would still
     // work.
     if (state.shares().covering(image.version()).findAny().isPresent()) {
-      throw new RefusedException(Reason.IMAGE_SHARED, "name", image.imageId());
+      throw new RefusedException(RefusalReason.IMAGE_SHARED, "name", image.imageId());
     }
-    return Numbering.moved(state, new NameId(image.account(), other.get()), image);
+    return VersionNumbering.moved(state, new ImageNameId(image.account(), other.get()), image);
   }
 
   private static void requireWellFormed(ImageChange change) {
     change.name().ifPresent(name -> FieldRules.name("name", name));
     FieldRules.description("description", change.description());
-    change.family().ifPresent(name -> FieldRules.name(Reason.MALFORMED_FAMILY, "family", name));
+    change
+        .family()
+        .ifPresent(name -> FieldRules.name(RefusalReason.MALFORMED_FAMILY, "family", name));
     FieldRules.oneOf(
-        Reason.MALFORMED_BOOT_MODE,
+        RefusalReason.MALFORMED_BOOT_MODE,
         "bootMode",
         change.bootMode(),
         List.of("BIOS", "UEFI", "UEFI-Preferred"));
     FieldRules.oneOf(
-        Reason.MALFORMED_LICENSE_TYPE, "licenseType", change.licenseType(), List.of("BYOL"));
-    FieldRules.oneOf(Reason.MALFORMED_NVME_SUPPORT, "nvmeSupport", change.nvmeSupport(), SUPPORT);
+        RefusalReason.MALFORMED_LICENSE_TYPE, "licenseType", change.licenseType(), List.of("BYOL"));
     FieldRules.oneOf(
-        Reason.MALFORMED_IMDS_SUPPORT, "imdsSupport", change.imdsSupport(), List.of("v1", "v2"));
+        RefusalReason.MALFORMED_NVME_SUPPORT, "nvmeSupport", change.nvmeSupport(), SUPPORT);
     FieldRules.oneOf(
-        Reason.MALFORMED_STATUS, "status", change.status(), List.of("Deprecated", "Available"));
+        RefusalReason.MALFORMED_IMDS_SUPPORT,
+        "imdsSupport",
+        change.imdsSupport(),
+        List.of("v1", "v2"));
+    FieldRules.oneOf(
+        RefusalReason.MALFORMED_STATUS,
+        "status",
+        change.status(),
+        List.of("Deprecated", "Available"));
   }
 
   private static Status status(
@@ -130,13 +139,13 @@ public final class ImageRules {
     if (change.status().get().equals("Available")) {
       if (profile.status() != Status.DEPRECATED
           && !Version.of(state, image.version()).has(Version.Status.WITHDRAWN)) {
-        throw new RefusedException(Reason.NOT_DEPRECATED, "status", image.imageId());
+        throw new RefusedException(RefusalReason.NOT_DEPRECATED, "status", image.imageId());
       }
       return Status.CURRENT;
     }
     requireCurrent(image, profile);
     if (!state.shares().naming(Subject.of(image.imageId())).isEmpty()) {
-      throw new RefusedException(Reason.IMAGE_SHARED, "status", image.imageId());
+      throw new RefusedException(RefusalReason.IMAGE_SHARED, "status", image.imageId());
     }
     return Status.DEPRECATED;
   }
@@ -144,7 +153,7 @@ public final class ImageRules {
   private static void requireCurrent(Image image, ImageProfile profile) {
     if (image.status() != ImageStatus.AVAILABLE || profile.status() == Status.DEPRECATED) {
       throw new RefusedException(
-          Reason.IMAGE_NOT_AVAILABLE,
+          RefusalReason.IMAGE_NOT_AVAILABLE,
           "imageId",
           image.imageId(),
           profile.status() == Status.DEPRECATED ? profile.status() : image.status());
@@ -159,36 +168,36 @@ public final class ImageRules {
    *     SERVICE_KEY_NOT_SHARED}, {@code OWN_ACCOUNT}, {@code NO_SUCH_ACCOUNT} or {@code
    *     TOO_MANY_SHARES}, or with {@code CONFLICT} if a removed account has a wider share
    */
-  public static Image toShare(
+  public static Image checkShare(
       ClusterState state, CatalogPolicy policy, AccountId owner, ShareImage request) {
     Image image =
         new AccountResources(state, owner)
             .requireImage(Optional.of(request.region()), request.imageId());
     // Only new shares need an available image. Otherwise a lost one could never be deleted.
     if (!request.add().isEmpty()) {
-      if (!image.isBeingMade()) {
-        UsableImages.require(state, image);
+      if (!image.isBeingCreated()) {
+        ImageUsabilityRules.require(state, image);
         requireCurrent(image, ImageProfile.of(state, image.imageId()));
       }
       if (image.keyReference().equals(KeyReference.SERVICE)) {
-        throw new RefusedException(Reason.SERVICE_KEY_NOT_SHARED, "addAccounts");
+        throw new RefusedException(RefusalReason.SERVICE_KEY_NOT_SHARED, "addAccounts");
       }
     }
     Set<String> readers = new HashSet<>();
     state.shares().of(image).forEach(share -> readers.add(share.account().value()));
-    for (String removed : first(request.remove())) {
+    for (String removed : limitToOneCall(request.remove())) {
       requireNoWiderShare(state, image, removed);
       readers.remove(removed);
     }
-    for (String added : first(request.add())) {
+    for (String added : limitToOneCall(request.add())) {
       readers.add(receiver(state, owner, "addAccounts", added).value());
-      requireFewShares(policy, readers.size());
+      requireWithinShareLimit(policy, readers.size());
     }
     return image;
   }
 
   /** Returns the first ten accounts. Further ones are ignored, as ECS documents. */
-  public static List<String> first(List<String> accounts) {
+  public static List<String> limitToOneCall(List<String> accounts) {
     return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
   }
 
@@ -212,9 +221,9 @@ public final class ImageRules {
    *
    * @throws RefusedException with {@code TOO_MANY_SHARES}
    */
-  public static void requireFewShares(CatalogPolicy policy, int readers) {
+  public static void requireWithinShareLimit(CatalogPolicy policy, int readers) {
     if (readers > policy.maxShares()) {
-      throw new RefusedException(Reason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
+      throw new RefusedException(RefusalReason.TOO_MANY_SHARES, "addAccounts", policy.maxShares());
     }
   }
 
@@ -226,11 +235,11 @@ public final class ImageRules {
    */
   public static AccountId receiver(ClusterState state, AccountId owner, String field, String name) {
     if (name.equals(owner.value())) {
-      throw new RefusedException(Reason.OWN_ACCOUNT, field);
+      throw new RefusedException(RefusalReason.OWN_ACCOUNT, field);
     }
     return state
         .account(name)
         .map(Account::accountId)
-        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_ACCOUNT, field, name));
+        .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, field, name));
   }
 }

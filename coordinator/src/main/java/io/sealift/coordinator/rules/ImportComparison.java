@@ -1,15 +1,15 @@
 package io.sealift.coordinator.rules;
 
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
@@ -20,7 +20,7 @@ import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
@@ -45,7 +45,7 @@ public final class ImportComparison {
   private final ImportRequest request;
   private final Predicate<Image> isInScope;
   private final RegionId region;
-  private final NamedVersions named;
+  private final ImageVersions named;
 
   /**
    * Refuses a request with malformed fields, so a client can check them before it reads its disks.
@@ -59,7 +59,7 @@ public final class ImportComparison {
     this.request = request;
     this.isInScope = isInScope;
     this.region = rules.requireWellFormed(request);
-    this.named = new NamedVersions(state, new NameId(account, request.name()));
+    this.named = new ImageVersions(state, new ImageNameId(account, request.name()));
   }
 
   /**
@@ -75,7 +75,8 @@ public final class ImportComparison {
     Build build = request.build();
     ImportRules.requireNotWithdrawn(state, named.id(), "name", build);
     Optional<VersionId> equal = demandedVersion(build).or(() -> equalVersion(build));
-    Optional<Seed> seed = equal.flatMap(version -> Seed.of(named, version, region, isInScope));
+    Optional<SeedImport> seed =
+        equal.flatMap(version -> SeedImport.of(named, version, region, isInScope));
     List<Image> running = runningImports(build, seed);
     ImportVerdict verdict =
         running.stream()
@@ -87,7 +88,7 @@ public final class ImportComparison {
     return withBootFacts(verdict);
   }
 
-  private ImportVerdict ofFinished(Optional<VersionId> equal, Optional<Seed> seed) {
+  private ImportVerdict ofFinished(Optional<VersionId> equal, Optional<SeedImport> seed) {
     if (equal.isEmpty()) {
       return ImportVerdict.of(Outcome.NEW_VERSION);
     }
@@ -156,11 +157,11 @@ public final class ImportComparison {
         .version()
         .flatMap(named::find)
         .map(Version::id)
-        .filter(version -> !named.repeats().containsKey(version))
+        .filter(version -> !named.duplicates().containsKey(version))
         .filter(
             version ->
-                Seed.originals(named, version)
-                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
+                SeedImport.originals(named, version)
+                    .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
                     .anyMatch(image -> isBuildOf(image, wanted)));
   }
 
@@ -174,7 +175,9 @@ public final class ImportComparison {
    */
   private Optional<VersionId> equalVersion(Build wanted) {
     boolean isHome =
-        newestFinished().filter(newest -> named.home(newest.id()).equals(region)).isPresent();
+        newestFinished()
+            .filter(newest -> named.originRegion(newest.id()).equals(region))
+            .isPresent();
     int oldest = isHome ? newestFinished().map(Version::number).orElse(0) : 0;
     return named
         .newestFirst()
@@ -186,7 +189,7 @@ public final class ImportComparison {
                 named
                     .images(version)
                     .filter(named::isUsable)
-                    .filter(image -> !Mismatch.isReportedByOwner(state, image))
+                    .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
                     .anyMatch(image -> isBuildOf(image, wanted)))
         // A later version may only claim the digest of an earlier one. If an import filled it, a
         // repair would give its region the real bytes.
@@ -201,13 +204,13 @@ public final class ImportComparison {
    * seed's version. One that a newer version has overtaken does not count, because it can no longer
    * become the latest version, as the user now expects.
    */
-  private List<Image> runningImports(Build build, Optional<Seed> seed) {
+  private List<Image> runningImports(Build build, Optional<SeedImport> seed) {
     Stream<Image> ofNewVersions =
         named
             .newestFirst()
             .takeWhile(version -> !named.isFinished(version))
             .flatMap(version -> named.images(version.id()));
-    return Stream.concat(ofNewVersions, seed.flatMap(Seed::replaced).stream())
+    return Stream.concat(ofNewVersions, seed.flatMap(SeedImport::replaced).stream())
         .filter(image -> isRunningImport(image) && isInScope.test(image))
         .filter(image -> isBuildOf(image, build))
         .toList();
@@ -229,13 +232,13 @@ public final class ImportComparison {
   }
 
   private static boolean isRunningImport(Image image) {
-    return image.isBeingMade() && image.onlyClaimsDigest();
+    return image.isBeingCreated() && image.onlyClaimsDigest();
   }
 
   /** Whether the request can resume this running import. A seed's label and file may differ. */
-  private boolean canContinue(Image image, Optional<Seed> seed) {
+  private boolean canContinue(Image image, Optional<SeedImport> seed) {
     Version version = Version.of(state, image.version());
-    boolean fills = seed.flatMap(Seed::replaced).equals(Optional.of(image));
+    boolean fills = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
     return image.region().equals(region)
         && hasWantedKey(image)
         && (fills
@@ -280,9 +283,9 @@ public final class ImportComparison {
 
   /** Checks the boot facts. For a finished version, a contradiction is only a notice. */
   private ImportVerdict withBootFacts(ImportVerdict verdict) {
-    ImportedMachine machine = new ImportedMachine(request);
+    BootFactsResolver machine = new BootFactsResolver(request);
     machine.requireTypedModeFits();
-    Optional<Image> same = verdict.image().or(() -> verdict.seed().map(Seed::original));
+    Optional<Image> same = verdict.image().or(() -> verdict.seed().map(SeedImport::original));
     if (same.isEmpty()) {
       return verdict.withNotice(machine.after(BootFacts.ofNewest(named)).notice());
     }
@@ -335,12 +338,12 @@ public final class ImportComparison {
   public Optional<ImageStatement> statement(ImportVerdict verdict) {
     if (verdict.outcome() == Outcome.NEW_VERSION) {
       return Optional.of(
-          Numbering.next(state, named.id())
+          VersionNumbering.next(state, named.id())
               .statement(rules.newTraits(request).buildOf(request.build().digest())));
     }
     return verdict
         .image()
-        .or(() -> verdict.seed().map(Seed::original))
+        .or(() -> verdict.seed().map(SeedImport::original))
         .flatMap(image -> image.build(state).map(image.version()::statement));
   }
 
@@ -362,7 +365,7 @@ public final class ImportComparison {
   /** Returns the answer for an import without a job. */
   public ImportAnswer answer(ImportVerdict verdict) {
     return new ImportAnswer(
-        Open.of(verdict.outcome()),
+        OpenEnum.of(verdict.outcome()),
         request.name(),
         verdict.version().map(VersionId::number),
         Optional.empty(),

@@ -9,7 +9,7 @@ import io.sealift.model.RequestToken;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,12 +28,12 @@ public record ImportPlan(
     Traits traits,
     KeyReference keyReference,
     List<ImportRequest.Disk> disks,
-    Transfer transfer,
+    TransferMode transfer,
     List<SnapshotId> bases,
     Optional<VersionId> version,
     Optional<String> label,
     Optional<ImportedFrom> importedFrom,
-    Optional<Seed> seed) {
+    Optional<SeedImport> seed) {
   public ImportPlan {
     bases = List.copyOf(bases);
     disks = List.copyOf(disks);

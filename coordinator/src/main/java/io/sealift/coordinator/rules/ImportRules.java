@@ -1,14 +1,14 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Traits;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -16,10 +16,10 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +44,7 @@ public record ImportRules(ClusterState state, AccountId account) {
    *     replace the region's image; with {@code WRONG_DISKS}, {@code TOO_MANY_IMAGES} or {@code
    *     QUOTA_EXCEEDED} at a limit
    */
-  public ImportPlan upload(CatalogPolicy policy, ImportRequest request, Optional<Seed> seed) {
+  public ImportPlan plan(CatalogPolicy policy, ImportRequest request, Optional<SeedImport> seed) {
     RegionId region = requireWellFormed(request);
     AccountResources own = new AccountResources(state, account);
     Image.Attributes attributes =
@@ -56,7 +56,7 @@ public record ImportRules(ClusterState state, AccountId account) {
     own.requireGroup("resourceGroup", request.resourceGroup());
     own.requireRoom("region", region, policy.maxImages());
     QuotaRules.requireNotUsedUp(state, account, region);
-    Transfer transfer =
+    TransferMode transfer =
         policy.transfer(
             account,
             region,
@@ -64,9 +64,9 @@ public record ImportRules(ClusterState state, AccountId account) {
             request
                 .transfer()
                 .map(FieldRules::transfer)
-                .or(() -> ruleTransfer(policy, new NameId(account, request.name()), region)));
+                .or(() -> ruleTransfer(policy, new ImageNameId(account, request.name()), region)));
     request.baseId().ifPresent(id -> FieldRules.requireBaseAllowed("baseId", transfer));
-    Optional<Image> original = seed.map(Seed::original);
+    Optional<Image> original = seed.map(SeedImport::original);
     KeyReference key =
         chosenKey(request, region).orElseGet(() -> usualKey(own, region, request, seed));
     seed.ifPresent(found -> found.requireReplaceable(state, key));
@@ -84,15 +84,16 @@ public record ImportRules(ClusterState state, AccountId account) {
         Optional.of(
             original
                 .map(Image::version)
-                .orElseGet(() -> Numbering.next(state, new NameId(account, request.name())))),
+                .orElseGet(
+                    () -> VersionNumbering.next(state, new ImageNameId(account, request.name())))),
         request.label(),
         request.importedFrom(),
         seed);
   }
 
   /** Refuses a new version that would bring a withdrawn build back, as a repeated CI job does. */
-  static void requireNotWithdrawn(ClusterState state, NameId id, String field, Build wanted) {
-    for (NameRecord.Withdrawn withdrawn : NameRecord.of(state, id).withdrawn()) {
+  static void requireNotWithdrawn(ClusterState state, ImageNameId id, String field, Build wanted) {
+    for (NameRecord.WithdrawnBuild withdrawn : NameRecord.of(state, id).withdrawn()) {
       if (wanted.matches(withdrawn.build())) {
         VersionId version = id.version(withdrawn.number());
         throw RefusedException.conflict(
@@ -106,21 +107,23 @@ public record ImportRules(ClusterState state, AccountId account) {
    * Returns the transfer mode of the name's rule, unless the setting for imports forbids it. That
    * setting may be stricter than the one for the rule's links.
    */
-  private Optional<Transfer> ruleTransfer(CatalogPolicy policy, NameId nameId, RegionId region) {
-    Transfer setting = policy.transfer(nameId.account(), region, region);
-    return new NamedVersions(state, nameId)
+  private Optional<TransferMode> ruleTransfer(
+      CatalogPolicy policy, ImageNameId nameId, RegionId region) {
+    TransferMode setting = policy.transfer(nameId.account(), region, region);
+    return new ImageVersions(state, nameId)
         .rule()
         .flatMap(ReplicationRule::transfer)
         .filter(mode -> mode.refusalUnder(setting).isEmpty());
   }
 
   Traits newTraits(ImportRequest request) {
-    NamedVersions named = new NamedVersions(state, new NameId(account, request.name()));
-    return new ImportedMachine(request).after(BootFacts.ofNewest(named)).traits();
+    ImageVersions named = new ImageVersions(state, new ImageNameId(account, request.name()));
+    return new BootFactsResolver(request).after(BootFacts.ofNewest(named)).traits();
   }
 
   private static void requireKnownMachine(ImportRequest request) {
-    FieldRules.oneOf(Reason.MALFORMED_BOOT_MODE, "bootMode", request.bootMode(), Traits.BOOT_MODES);
+    FieldRules.oneOf(
+        RefusalReason.MALFORMED_BOOT_MODE, "bootMode", request.bootMode(), Traits.BOOT_MODES);
     if (request.architecture().filter(name -> !Traits.ARCHITECTURES.contains(name)).isPresent()) {
       throw RefusedException.invalid(
           "architecture", "must be one of " + String.join(", ", Traits.ARCHITECTURES));
@@ -139,7 +142,7 @@ public record ImportRules(ClusterState state, AccountId account) {
     FieldRules.newTags("tags", request.tags().orElse(Map.of()));
     requireKnownMachine(request);
     if (request.keyId().isPresent() && !request.encrypt().orElse(false)) {
-      throw new RefusedException(Reason.KEY_WITHOUT_ENCRYPT, "keyId");
+      throw new RefusedException(RefusalReason.KEY_WITHOUT_ENCRYPT, "keyId");
     }
     if (request.digest().isPresent() && !request.disks().isEmpty()) {
       throw RefusedException.invalid("digest", "is only for a request without disks");
@@ -165,12 +168,12 @@ public record ImportRules(ClusterState state, AccountId account) {
    * have got.
    */
   private static KeyReference usualKey(
-      AccountResources own, RegionId region, ImportRequest request, Optional<Seed> seed) {
-    return seed.flatMap(Seed::replaced)
-        .filter(Image::isBeingMade)
+      AccountResources own, RegionId region, ImportRequest request, Optional<SeedImport> seed) {
+    return seed.flatMap(SeedImport::replaced)
+        .filter(Image::isBeingCreated)
         .map(Image::keyReference)
-        .or(() -> own.ruleKey("keyId", new NameId(own.account(), request.name()), region))
-        .or(() -> seed.flatMap(Seed::replaced).map(Image::keyReference))
+        .or(() -> own.ruleKey("keyId", new ImageNameId(own.account(), request.name()), region))
+        .or(() -> seed.flatMap(SeedImport::replaced).map(Image::keyReference))
         .orElse(
             seed.filter(found -> found.original().isEncrypted()).isPresent()
                 ? KeyReference.SERVICE
@@ -179,7 +182,7 @@ public record ImportRules(ClusterState state, AccountId account) {
 
   private static List<ImportRequest.Disk> disks(List<ImportRequest.Disk> disks) {
     if (disks.isEmpty() || disks.size() > SnapshotGeometry.MAX_DISKS) {
-      throw new RefusedException(Reason.WRONG_DISKS, "disks", disks.size());
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", disks.size());
     }
 
     for (int i = 0; i < disks.size(); i++) {
@@ -204,7 +207,7 @@ public record ImportRules(ClusterState state, AccountId account) {
           "must be an HTTP address of up to 1000 characters, without credentials or query");
     }
     if (file.readAs()
-        .filter(text -> text.length() > MAX_READ_AS || !ForeignText.isPrintable(text))
+        .filter(text -> text.length() > MAX_READ_AS || !TextSanitizer.isPrintable(text))
         .isPresent()) {
       throw RefusedException.invalid(
           "importedFrom.readAs", "must have up to %d printable characters".formatted(MAX_READ_AS));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public record ImportVerdict(
     Outcome outcome,
     Optional<Image> image,
-    Optional<Seed> seed,
+    Optional<SeedImport> seed,
     List<Image> rivals,
     List<String> notices) {
 
@@ -35,14 +35,14 @@ public record ImportVerdict(
     return new ImportVerdict(outcome, Optional.of(image), Optional.empty(), List.of(), List.of());
   }
 
-  static ImportVerdict filling(Seed seed) {
+  static ImportVerdict filling(SeedImport seed) {
     return new ImportVerdict(
         Outcome.FILLS, Optional.empty(), Optional.of(seed), List.of(), List.of());
   }
 
   /** Returns the existing version that the disks equal. */
   public Optional<VersionId> version() {
-    return image.or(() -> seed.map(Seed::original)).map(Image::version);
+    return image.or(() -> seed.map(SeedImport::original)).map(Image::version);
   }
 
   ImportVerdict withRivals(List<Image> others) {

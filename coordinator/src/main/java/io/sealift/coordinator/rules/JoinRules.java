@@ -34,7 +34,7 @@ public final class JoinRules {
    *     INVALID} for a bad lifetime, {@code NOT_FOUND} for an unknown account, or {@code CONFLICT}
    *     for a disabled account or too many tokens
    */
-  public static JoinTokens created(
+  public static JoinTokens createToken(
       ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken create, Instant now) {
     new AccountResources(state, caller).requireAdministrator();
     RegionId region = FieldRules.region("region", create.region(), state.regions());
@@ -57,7 +57,9 @@ public final class JoinRules {
             caller,
             create.accessKeyId(),
             Optional.empty(),
-            create.imagesOf().map(name -> new JoinedKeys(state, region).account(name).accountId()),
+            create
+                .imagesOf()
+                .map(name -> new JoinedMachineKeys(state, region).account(name).accountId()),
             Optional.empty()));
     return before.with(tokens);
   }
@@ -66,12 +68,12 @@ public final class JoinRules {
    * Returns the records that change when a machine uses a join token. A repetition changes nothing,
    * so a token gives one access key.
    *
-   * @throws RefusedException as {@link #admitted} does, or with {@code CONFLICT} if the token's
-   *     account is disabled or has too many access keys
+   * @throws RefusedException as {@link #requireValidToken} does, or with {@code CONFLICT} if the
+   *     token's account is disabled or has too many access keys
    */
-  public static CatalogChange used(
+  public static CatalogChange useToken(
       ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
-    JoinTokens all = admitted(state, use, now);
+    JoinTokens all = requireValidToken(state, use, now);
     JoinTokens.Token token = all.find(use.tokenId()).orElseThrow();
     String region = all.region().value();
     if (token.usedBy().isPresent()) {
@@ -85,7 +87,7 @@ public final class JoinRules {
                     use.login()
                         .map(
                             login ->
-                                new JoinedKeys(state, all.region())
+                                new JoinedMachineKeys(state, all.region())
                                     .grant(
                                         account,
                                         login,
@@ -103,7 +105,7 @@ public final class JoinRules {
    * @throws RefusedException with {@code NOT_PERMITTED} if the token is unknown, expired or used by
    *     another machine, or if its creator's access key no longer works
    */
-  public static JoinTokens admitted(
+  public static JoinTokens requireValidToken(
       ClusterState state, JoinTokenCommand.UseJoinToken use, Instant now) {
     JoinTokens all =
         state.regions().stream()

@@ -2,7 +2,7 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
-import io.sealift.coordinator.command.CatalogCommand.Existing;
+import io.sealift.coordinator.command.CatalogCommand.ExistingAlias;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
 import io.sealift.coordinator.command.CatalogCommand.PutAlias;
 import io.sealift.coordinator.state.KeyAlias;
@@ -12,7 +12,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -46,14 +46,14 @@ public record KeyRules(ClusterState state, AccountId account) {
             .orElseThrow(() -> AccountResources.noKey("keyId", request.keyId()));
     KeyAlias alias = new KeyAlias(key.region(), account, request.alias(), key.keyId());
     boolean exists = state.find(alias.key()).isPresent();
-    if (exists && request.existing() == Existing.REFUSED) {
-      throw new RefusedException(Reason.ALIAS_EXISTS, FIELD, request.alias());
+    if (exists && request.existing() == ExistingAlias.REFUSED) {
+      throw new RefusedException(RefusalReason.ALIAS_EXISTS, FIELD, request.alias());
     }
-    if (!exists && request.existing() == Existing.REQUIRED) {
-      throw new RefusedException(Reason.NO_SUCH_ALIAS, FIELD, request.alias());
+    if (!exists && request.existing() == ExistingAlias.REQUIRED) {
+      throw new RefusedException(RefusalReason.NO_SUCH_ALIAS, FIELD, request.alias());
     }
     if (key.state() == KeyState.PENDING_DELETION) {
-      throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
+      throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
     }
     Collection<KeyAlias> others = state.references().aliasesOf(key.keyId());
     if (others.size() >= MAX_ALIASES && !others.contains(alias)) {
@@ -84,7 +84,7 @@ public record KeyRules(ClusterState state, AccountId account) {
     String words = "key %s in region %s".formatted(name, region);
     if (taken.isPresent()) {
       throw state.key(taken.get().keyId()).isPresent()
-          ? new RefusedException(Reason.ALIAS_EXISTS, "name", words)
+          ? new RefusedException(RefusalReason.ALIAS_EXISTS, "name", words)
           : RefusedException.conflict("name", words + " is still being created")
               .remedy("see", "operation list");
     }
@@ -105,7 +105,8 @@ public record KeyRules(ClusterState state, AccountId account) {
             .orElseThrow(() -> RefusedException.notFound("keyId", "there is no key " + id));
     if (state.references().aliasesOf(id).isEmpty()) {
       String alias = named(key.region(), name, id).name();
-      return Optional.of(new PutAlias(key.region().value(), alias, id.value(), Existing.REFUSED));
+      return Optional.of(
+          new PutAlias(key.region().value(), alias, id.value(), ExistingAlias.REFUSED));
     }
     String old = KeyDisplayNames.nameOf(state, KeyReference.of(id));
     if (!old.equals(name)) {
@@ -125,7 +126,7 @@ public record KeyRules(ClusterState state, AccountId account) {
     RegionId region = FieldRules.region("region", request.region(), state.regions());
     String key = KeyAlias.key(region, account, request.alias());
     if (state.find(key).isEmpty()) {
-      throw new RefusedException(Reason.NO_SUCH_ALIAS, FIELD, request.alias());
+      throw new RefusedException(RefusalReason.NO_SUCH_ALIAS, FIELD, request.alias());
     }
     return new CatalogChange(request.alias(), List.of(), List.of(key));
   }
@@ -141,10 +142,10 @@ public record KeyRules(ClusterState state, AccountId account) {
     request.description().ifPresent(text -> FieldRules.requirePrintable("description", text));
     KeyDescription key = owned(request.keyId());
     if (key.state() == KeyState.PENDING_DELETION) {
-      throw new RefusedException(Reason.KEY_PENDING_DELETION, "keyId");
+      throw new RefusedException(RefusalReason.KEY_PENDING_DELETION, "keyId");
     }
     // Another change must not be running, because it may schedule the key's deletion.
-    requireUnchanging(state, key.keyId());
+    requireNoRunningChange(state, key.keyId());
     KeyProfile old = KeyProfile.of(state, key.keyId());
     return CatalogChange.of(
         request.keyId(), old.withProtection(request.deletionProtected(), request.description()));
@@ -173,7 +174,7 @@ public record KeyRules(ClusterState state, AccountId account) {
    *
    * @throws RefusedException with {@code CONFLICT}
    */
-  public static void requireUnchanging(ClusterState state, KeyId keyId) {
+  public static void requireNoRunningChange(ClusterState state, KeyId keyId) {
     if (state.work().isChanging(keyId)) {
       throw RefusedException.conflict(
           "keyId",
@@ -187,7 +188,7 @@ public record KeyRules(ClusterState state, AccountId account) {
     if (!FORM.matcher(alias).matches()
         || alias.startsWith("alias/acs")
         || KeyAlias.OF_REGIONS.containsKey(alias.substring(KeyAlias.PREFIX.length()))) {
-      throw new RefusedException(Reason.MALFORMED_ALIAS, FIELD);
+      throw new RefusedException(RefusalReason.MALFORMED_ALIAS, FIELD);
     }
   }
 }

@@ -89,7 +89,7 @@ public final class OperationRules {
           "an agent may already have changed the key; wait for the end, then change the key again");
     }
     if (operation.kind() instanceof Operation.Rebuild rebuild) {
-      if (rebuild.automatic() || Restore.holds(state, operation.region())) {
+      if (rebuild.automatic() || Restore.awaitsComparison(state, operation.region())) {
         return Optional.of("the region's recovery needs this rebuild");
       }
       if (rebuild.effect() == Operation.Effect.ADD && !rebuild.tally().equals(RebuildTally.NONE)) {

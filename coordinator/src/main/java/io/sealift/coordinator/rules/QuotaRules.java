@@ -6,7 +6,7 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.config.ByteSize;
 import java.util.List;
@@ -38,7 +38,8 @@ public final class QuotaRules {
   }
 
   /** Returns the bytes that the account may still store; empty without a quota. */
-  public static Optional<Long> room(ClusterState state, AccountId account, RegionId region) {
+  public static Optional<Long> remainingBytes(
+      ClusterState state, AccountId account, RegionId region) {
     return Quota.of(state, account, region)
         .map(quota -> Math.max(0, quota.bytes() - state.usage().storedBytes(account, region)));
   }
@@ -67,7 +68,7 @@ public final class QuotaRules {
 
   private static void refuse(String field, Optional<String> excess) {
     if (excess.isPresent()) {
-      throw new RefusedException(Reason.QUOTA_EXCEEDED, field, excess.get());
+      throw new RefusedException(RefusalReason.QUOTA_EXCEEDED, field, excess.get());
     }
   }
 
@@ -80,7 +81,7 @@ public final class QuotaRules {
   public static void requireValid(ClusterState state, AccountId caller, Command.SetQuota wanted) {
     new AccountResources(state, caller).requireAdministrator();
     if (state.account(wanted.account()).isEmpty()) {
-      throw new RefusedException(Reason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
+      throw new RefusedException(RefusalReason.NO_SUCH_ACCOUNT, "accountId", wanted.account());
     }
     FieldRules.region("region", wanted.region().value(), state.regions());
     if (wanted.bytes().filter(bytes -> bytes < 0).isPresent()) {

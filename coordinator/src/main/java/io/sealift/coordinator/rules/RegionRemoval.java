@@ -7,9 +7,9 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;
@@ -24,7 +24,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
   private static final int MAX_LINES = 1000;
 
   /** Returns the data and work that the removal would affect. Scans all images of the region. */
-  public RegionRemovalJson of() {
+  public RegionRemovalJson impact() {
     List<Image> images =
         state.images().in(region).stream()
             .filter(image -> image.isFinished() && image.status() != ImageStatus.LOST)
@@ -33,13 +33,13 @@ public record RegionRemoval(ClusterState state, RegionId region) {
         images.stream()
             .filter(
                 image ->
-                    new NamedVersions(state, image.version().nameId())
+                    new ImageVersions(state, image.version().nameId())
                         .images(image.version())
                         .noneMatch(
                             other ->
                                 !other.region().equals(region)
                                     && other.isFinished()
-                                    && Unusable.of(state, other).isEmpty()))
+                                    && UnusableReason.of(state, other).isEmpty()))
             .map(
                 image ->
                     "%s (%s) of account %s"
@@ -50,16 +50,16 @@ public record RegionRemoval(ClusterState state, RegionId region) {
                 disk ->
                     disk.committed().isPresent()
                         && !disk.isLost()
-                        && state.images().madeOf(disk.snapshotId()).isEmpty())
+                        && state.images().usingSnapshot(disk.snapshotId()).isEmpty())
             .filter(
                 disk ->
                     state
                         .health()
-                        .equalTo(disk, Snapshot.Status.AVAILABLE)
+                        .copiesOf(disk, Snapshot.Status.AVAILABLE)
                         .noneMatch(
                             other ->
                                 !other.region().equals(region)
-                                    && Unusable.of(state, other).isEmpty()))
+                                    && UnusableReason.of(state, other).isEmpty()))
             .map(disk -> "snapshot %s of account %s".formatted(disk.snapshotId(), disk.account()));
     return new RegionRemovalJson(
         region,
@@ -73,7 +73,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
         rulesNaming().stream()
             .map(named -> named.id().account() + "/" + named.id().name())
             .toList(),
-        Hubs.behind(state, region),
+        HubRouting.behind(state, region),
         RegionSettings.of(state, region).maxOfflineSeconds().isPresent());
   }
 
@@ -97,7 +97,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
    * @throws RefusedException with {@code CONFLICT}
    */
   public void requireAllowed(boolean force) {
-    RegionRemovalJson cost = of();
+    RegionRemovalJson cost = impact();
     if (state.regions().equals(Set.of(region))) {
       throw RefusedException.conflict(
           "region", region + " is the last region; add another one first");
@@ -122,7 +122,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
               "%s has an offline limit, so its removal would lock its VMs".formatted(region))
           .remedy("add --force, or first run", "region set", region, "--max-offline", "none");
     }
-    if (Restore.holds(state, region) || UnknownStore.isIn(state, region)) {
+    if (Restore.awaitsComparison(state, region) || UnknownStore.isIn(state, region)) {
       throw RefusedException.conflict(
           "region",
           "%s may have images that the head office does not know; wait until it has reported them, or add --force"
@@ -136,7 +136,7 @@ public record RegionRemoval(ClusterState state, RegionId region) {
    * @throws RefusedException with {@code CONFLICT}
    */
   public void requireOtherCopies() {
-    requireNone(of().onlyCopies());
+    requireNone(impact().onlyCopies());
   }
 
   private void requireNone(List<String> onlyHere) {

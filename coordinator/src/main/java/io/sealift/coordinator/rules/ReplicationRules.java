@@ -6,14 +6,14 @@ import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.ReplicationRule.Target;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.protocol.api.VersionApi.RuleTarget;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
                 .transfer()
                 .map(FieldRules::transfer)
                 .or(old::transfer)
-                .filter(mode -> mode != Transfer.AUTO),
+                .filter(mode -> mode != TransferMode.AUTO),
             request.trust().map(SignatureRules::keys).orElse(old.trust()),
             places.excluded());
     requireTransfer(reference.named(), rule);
@@ -130,7 +130,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   }
 
   /** Refuses a transfer mode that the settings forbid on a link that the rule may use. */
-  private void requireTransfer(NamedVersions named, ReplicationRule rule) {
+  private void requireTransfer(ImageVersions named, ReplicationRule rule) {
     List<RegionId> sources =
         named
             .newestFirst()
@@ -140,7 +140,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
             .toList();
     for (RegionId to : rule.regions(state.regions())) {
       sources.stream()
-          .filter(from -> !from.equals(to) && Hubs.isDirect(state, from, to))
+          .filter(from -> !from.equals(to) && HubRouting.isDirect(state, from, to))
           .forEach(from -> policy.transfer(account, from, to, rule.transfer()));
     }
   }
@@ -150,7 +150,7 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
    * versions are imported there.
    */
   private void requireHub(
-      NamedVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
+      ImageVersions named, RegionId region, Predicate<RegionId> isCovered, RuleChange request) {
     Optional<RegionId> lacking =
         RegionSettings.of(state, region)
             .via()

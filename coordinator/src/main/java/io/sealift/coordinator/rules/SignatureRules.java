@@ -1,8 +1,8 @@
 package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.cluster.NamedVersions;
-import io.sealift.protocol.api.Reason;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherKey;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Decides which signatures of publishers a version keeps. Checking changes nothing. */
-public record SignatureRules(NamedVersions named) {
+public record SignatureRules(ImageVersions named) {
   /**
    * The most signatures of one version. Each site gets them with its view, so a stolen key must not
    * be able to add many.
@@ -57,7 +57,7 @@ public record SignatureRules(NamedVersions named) {
     }
     PublisherSignature signature =
         verified.orElseThrow(
-            () -> new RefusedException(Reason.SIGNATURE_MISMATCH, FIELD, statement.text()));
+            () -> new RefusedException(RefusalReason.SIGNATURE_MISMATCH, FIELD, statement.text()));
     Version version = Version.of(named.state(), named.id().version(statement.version()));
     if (adding(version, signature).isEmpty()) {
       throw RefusedException.conflict(

@@ -7,9 +7,9 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,13 +30,13 @@ public record SnapshotRules(ClusterState state, AccountId account) {
     Snapshot disk =
         DiskIds.find(own, request.diskId())
             .orElseThrow(
-                () -> new RefusedException(Reason.NO_SUCH_DISK, "diskId", request.diskId()));
+                () -> new RefusedException(RefusalReason.NO_SUCH_DISK, "diskId", request.diskId()));
     if (disk.status() != Snapshot.Status.AVAILABLE) {
-      throw new RefusedException(Reason.DISK_NOT_AVAILABLE, "diskId", request.diskId());
+      throw new RefusedException(RefusalReason.DISK_NOT_AVAILABLE, "diskId", request.diskId());
     }
     own.requireGroup("resourceGroup", request.resourceGroup());
     requireRoom(disk, request.diskId());
-    UsableImages.require(state, "diskId", disk);
+    ImageUsabilityRules.require(state, "diskId", disk);
     QuotaRules.requireCopyFits(state, account, "diskId", disk.region(), List.of(disk));
     return new CopyPlan(
         FieldRules.token(request.token()),
@@ -53,7 +53,7 @@ public record SnapshotRules(ClusterState state, AccountId account) {
                     request.resourceGroup(),
                     request.tags()),
                 request.retentionDays(),
-                Transfer.AUTO,
+                TransferMode.AUTO,
                 List.of(),
                 Optional.empty(),
                 Optional.empty())),
@@ -85,7 +85,8 @@ public record SnapshotRules(ClusterState state, AccountId account) {
     if (request.name().isPresent()) {
       FieldRules.name("name", request.name().get());
       if (request.name().get().startsWith("auto")) {
-        throw new RefusedException(Reason.MALFORMED_NAME, "name", "must not start with 'auto'");
+        throw new RefusedException(
+            RefusalReason.MALFORMED_NAME, "name", "must not start with 'auto'");
       }
     }
     FieldRules.description("description", request.description());
@@ -96,10 +97,10 @@ public record SnapshotRules(ClusterState state, AccountId account) {
   private void requireRoom(Snapshot disk, String diskId) {
     List<Snapshot> others = state.snapshots().ofDisk(disk.snapshotId()).limit(MAX_OF_DISK).toList();
     if (others.stream().anyMatch(snapshot -> snapshot.status() == Snapshot.Status.CREATING)) {
-      throw new RefusedException(Reason.SNAPSHOT_BEING_CREATED, "diskId", diskId);
+      throw new RefusedException(RefusalReason.SNAPSHOT_BEING_CREATED, "diskId", diskId);
     }
     if (others.size() >= MAX_OF_DISK) {
-      throw new RefusedException(Reason.TOO_MANY_SNAPSHOTS, "diskId", others.size());
+      throw new RefusedException(RefusalReason.TOO_MANY_SNAPSHOTS, "diskId", others.size());
     }
   }
 }

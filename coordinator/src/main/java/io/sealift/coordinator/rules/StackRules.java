@@ -10,7 +10,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.UUID;
@@ -36,7 +36,7 @@ public record StackRules(ClusterState state, AccountId account) {
     requireWellFormed(request);
     FieldRules.region("region", request.copy().region(), state.regions());
     if (state.references().hasStack(account, request.copy().region(), request.name())) {
-      throw new RefusedException(Reason.STACK_EXISTS, "StackName", request.name());
+      throw new RefusedException(RefusalReason.STACK_EXISTS, "StackName", request.name());
     }
     if (state.references().stacksOf(account) >= MAX_STACKS) {
       throw invalid(
@@ -75,19 +75,19 @@ public record StackRules(ClusterState state, AccountId account) {
    */
   public static void checkUpdate(Stack stack, CopyJob job, UpdateStack update) {
     if (stack.isDeleted()) {
-      throw new RefusedException(Reason.NO_SUCH_STACK, "StackId", stack.stackId());
+      throw new RefusedException(RefusalReason.NO_SUCH_STACK, "StackId", stack.stackId());
     }
     if (job.state() != JobState.SUCCEEDED) {
-      throw new RefusedException(Reason.STACK_NOT_COMPLETE, "StackId", stack.stackId());
+      throw new RefusedException(RefusalReason.STACK_NOT_COMPLETE, "StackId", stack.stackId());
     }
     requireTimeout(update.timeoutMinutes());
     if (!update.parameters().isEmpty() && !update.parameters().equals(stack.parameters())) {
-      throw new RefusedException(Reason.STACK_FIXED, "Parameters");
+      throw new RefusedException(RefusalReason.STACK_FIXED, "Parameters");
     }
   }
 
   private static RefusedException invalid(String field, String text) {
-    return new RefusedException(Reason.INVALID_STACK, field, text);
+    return new RefusedException(RefusalReason.INVALID_STACK, field, text);
   }
 
   public static String idOf(CopyJobId jobId) {
@@ -104,6 +104,6 @@ public record StackRules(ClusterState state, AccountId account) {
         .find(Stack.class, Stack.KIND + stackId)
         .filter(stack -> stack.account().equals(account))
         .filter(stack -> region.isEmpty() || region.get().equals(stack.region().value()))
-        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_STACK, "StackId", stackId));
+        .orElseThrow(() -> new RefusedException(RefusalReason.NO_SUCH_STACK, "StackId", stackId));
   }
 }

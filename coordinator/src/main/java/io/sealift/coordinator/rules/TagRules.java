@@ -2,8 +2,8 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
-import io.sealift.coordinator.command.CatalogCommand.Removed;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyProfile;
@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,7 +68,8 @@ public record TagRules(ClusterState state, AccountId account) {
   private static Image image(AccountResources own, Optional<String> region, String id) {
     return own.image(id)
         .filter(found -> isIn(region, found.region()))
-        .orElseThrow(() -> new RefusedException(Reason.NO_SUCH_RESOURCE, "imageId", "image " + id));
+        .orElseThrow(
+            () -> new RefusedException(RefusalReason.NO_SUCH_RESOURCE, "imageId", "image " + id));
   }
 
   private static SnapshotProfile snapshot(
@@ -78,7 +79,9 @@ public record TagRules(ClusterState state, AccountId account) {
         .map(Snapshot::snapshotId)
         .map(found -> SnapshotProfile.of(own.state(), found))
         .orElseThrow(
-            () -> new RefusedException(Reason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
+            () ->
+                new RefusedException(
+                    RefusalReason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
   }
 
   private static boolean isIn(Optional<String> wanted, RegionId region) {
@@ -87,7 +90,7 @@ public record TagRules(ClusterState state, AccountId account) {
 
   private static Map<String, String> tags(Map<String, String> old, ChangeTags request) {
     Map<String, String> left = new LinkedHashMap<>();
-    if (request.removed() == Removed.NAMED) {
+    if (request.removed() == TagRemoval.NAMED) {
       left.putAll(old);
       left.keySet().removeAll(request.removedKeys());
     }
@@ -105,7 +108,7 @@ public record TagRules(ClusterState state, AccountId account) {
     Optional<String> group = Optional.of(request.groupId());
     own.requireGroup("resourceGroup", group);
     Optional<String> region = Optional.of(request.region());
-    if (request.resource() == Resource.IMAGE) {
+    if (request.resource() == ResourceType.IMAGE) {
       Image image = image(own, region, request.id());
       Image.Attributes old = image.attributes();
       requireAnother(old.resourceGroup(), group);
@@ -118,7 +121,7 @@ public record TagRules(ClusterState state, AccountId account) {
 
   private static void requireAnother(Optional<String> old, Optional<String> group) {
     if (old.equals(group)) {
-      throw new RefusedException(Reason.SAME_GROUP, "resourceGroup", group.orElseThrow());
+      throw new RefusedException(RefusalReason.SAME_GROUP, "resourceGroup", group.orElseThrow());
     }
   }
 }

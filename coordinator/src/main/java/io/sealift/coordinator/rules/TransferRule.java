@@ -2,26 +2,28 @@ package io.sealift.coordinator.rules;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.config.ConfigType;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A setting that gives the default transfer mode of copies, imports and exports. It applies to one account, to one link, or, without either, to all transfers.
+ * A setting that gives the default transfer mode of copies, imports and exports. It applies to one
+ * account, to one link, or, without either, to all transfers.
  */
-public record TransferRule(Optional<AccountId> account, Optional<Link> link, Transfer transfer) {
+public record TransferRule(
+    Optional<AccountId> account, Optional<Link> link, TransferMode transfer) {
   /** The source's region and the target's region. For an import or export, both are the same. */
   public record Link(RegionId from, RegionId to) {}
 
   public static final ConfigType<TransferRule> TYPE =
       new ConfigType<>("MODE, ACCOUNT=MODE or REGION>REGION=MODE", TransferRule::parse);
 
-  private static final ConfigType<Transfer> MODE = ConfigType.oneOf(Transfer.class);
+  private static final ConfigType<TransferMode> MODE = ConfigType.oneOf(TransferMode.class);
 
   private static TransferRule parse(String text) {
     int equals = text.indexOf('=');
-    Transfer transfer = mode(text.substring(equals + 1));
+    TransferMode transfer = mode(text.substring(equals + 1));
     if (equals < 0) {
       return new TransferRule(Optional.empty(), Optional.empty(), transfer);
     }
@@ -43,7 +45,7 @@ public record TransferRule(Optional<AccountId> account, Optional<Link> link, Tra
    *
    * @throws IllegalArgumentException for another text; the message names the valid ones
    */
-  static Transfer mode(String text) {
+  static TransferMode mode(String text) {
     return MODE.parser().apply(text);
   }
 

@@ -10,11 +10,11 @@ import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.SignedPosition;
 import io.sealift.protocol.message.SignedRevocations;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.security.signature.Hashes;
@@ -30,13 +30,13 @@ import java.util.TreeMap;
 final class ViewDraft {
   private static final int ID_DIGITS = 32;
 
-  private record Seen(SiteImage image, List<AccountId> readers) {}
+  private record VisibleImage(SiteImage image, List<AccountId> readers) {}
 
   // Without revocations, a page keeps the id that it had in release 0.1.0.
   private record Page(
-      List<HostKey> accessKeys,
+      List<HostAccessKey> accessKeys,
       List<KeyJson> keys,
-      List<Seen> images,
+      List<VisibleImage> images,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> revocations) {}
 
   private final String salt;
@@ -56,7 +56,7 @@ final class ViewDraft {
     this.maxOfflineSeconds = maxOfflineSeconds;
   }
 
-  void add(HostKey key) {
+  void add(HostAccessKey key) {
     pageOf(key.accessKeyId()).accessKeys().add(key);
   }
 
@@ -65,7 +65,7 @@ final class ViewDraft {
   }
 
   void add(SiteImage image, List<AccountId> readers) {
-    pageOf(image.image().imageId().value()).images().add(new Seen(image, readers));
+    pageOf(image.image().imageId().value()).images().add(new VisibleImage(image, readers));
   }
 
   void add(Revocations list) {
@@ -79,7 +79,10 @@ final class ViewDraft {
             new Page(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
   }
 
-  /** Returns the view's head, with a content hash as the id of each page. The ids also depend on the signing key, so that a new key signs all pages again. */
+  /**
+   * Returns the view's head, with a content hash as the id of each page. The ids also depend on the
+   * signing key, so that a new key signs all pages again.
+   */
   ViewHead head(TextSigner signer) {
     String signingKey = signer.verifier().encoded().get(0);
     Map<Integer, String> ids = new TreeMap<>();
@@ -110,7 +113,7 @@ final class ViewDraft {
         page.accessKeys(),
         page.keys(),
         page.images().stream()
-            .map(seen -> new SharedText(seen.readers(), SignedImage.of(seen.image(), signer)))
+            .map(seen -> new ImageWithReaders(seen.readers(), SignedImage.of(seen.image(), signer)))
             .toList(),
         revocations.isEmpty() ? Optional.empty() : Optional.of(revocations));
   }

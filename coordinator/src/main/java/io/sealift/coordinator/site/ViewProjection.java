@@ -5,11 +5,11 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
+import io.sealift.coordinator.query.CatalogJsonMapper;
 import io.sealift.coordinator.query.CatalogReader;
-import io.sealift.coordinator.query.CatalogViews;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.rules.ReadSourceSelector;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
@@ -26,16 +26,16 @@ import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
@@ -80,7 +80,7 @@ final class ViewProjection {
     if (Restore.isUnconfirmed(state)) {
       return Optional.of("the restore is not confirmed");
     }
-    if (Restore.holds(state, region)) {
+    if (Restore.awaitsComparison(state, region)) {
       return Optional.of(Restore.WAITS);
     }
     return UnknownStore.isIn(state, region)
@@ -111,10 +111,10 @@ final class ViewProjection {
     }
     state.references().keysIn(region).stream()
         .filter(key -> !key.isDestroyed())
-        .map(key -> CatalogViews.key(state, key))
+        .map(key -> CatalogJsonMapper.key(state, key))
         .sorted(Comparator.comparing(KeyJson::keyId))
         .forEach(view::add);
-    Map<NamedVersions, Optional<Latest>> latest = new HashMap<>();
+    Map<ImageVersions, Optional<Latest>> latest = new HashMap<>();
     state.images().in(region).stream()
         .filter(Image::isFinished)
         .forEach(image -> addImage(state, image, latest, view));
@@ -122,7 +122,7 @@ final class ViewProjection {
     // restore.
     view.add(Revocations.of(state, Optional.empty()));
     latest.keySet().stream()
-        .map(NamedVersions::id)
+        .map(ImageVersions::id)
         .distinct()
         .map(name -> Revocations.of(state, Optional.of(name)))
         .filter(list -> !list.entries().isEmpty())
@@ -131,14 +131,14 @@ final class ViewProjection {
     return Optional.of(view);
   }
 
-  private Optional<HostKey> hostKey(AccountId account, StoredAccessKey key, RegionId region) {
+  private Optional<HostAccessKey> hostKey(AccountId account, StoredAccessKey key, RegionId region) {
     return publicKeys
         .get(
             key.sealedSecret(),
             secret -> sealer.unseal(key.id(), secret).map(HostProof::publicKeyOf))
         .map(
             publicKey ->
-                new HostKey(
+                new HostAccessKey(
                     key.id(),
                     account,
                     publicKey,
@@ -153,8 +153,8 @@ final class ViewProjection {
 
   /** Adds one entry for the owner, and one for all other accounts that see the image alike. */
   private void addImage(
-      ClusterState state, Image image, Map<NamedVersions, Optional<Latest>> known, ViewDraft view) {
-    NamedVersions named = new NamedVersions(state, image.version().nameId());
+      ClusterState state, Image image, Map<ImageVersions, Optional<Latest>> known, ViewDraft view) {
+    ImageVersions named = new ImageVersions(state, image.version().nameId());
     if (!named.in(image.version(), image.region()).equals(Optional.of(image))) {
       return;
     }
@@ -163,7 +163,7 @@ final class ViewProjection {
         reader ->
             known
                 .computeIfAbsent(
-                    new NamedVersions(state, named.id(), reader),
+                    new ImageVersions(state, named.id(), reader),
                     seen -> latest(seen, image.region()))
                 .filter(latest -> latest.image().equals(image.imageId()));
     AccountId owner = image.account();
@@ -176,7 +176,7 @@ final class ViewProjection {
             (latest, readers) -> view.add(seenBy(readers.get(0), named, image, latest), readers));
   }
 
-  private static Optional<Latest> latest(NamedVersions named, RegionId region) {
+  private static Optional<Latest> latest(ImageVersions named, RegionId region) {
     ImageReference name = new ImageReference(named, Optional.empty(), Optional.empty());
     return named
         .latestIn(region)
@@ -194,12 +194,13 @@ final class ViewProjection {
    * a version that is shared later would look deleted in the entries from before.
    */
   private static NameHistory history(ClusterState state, VersionId latest) {
-    NamedVersions all = new NamedVersions(state, latest.nameId());
+    ImageVersions all = new ImageVersions(state, latest.nameId());
     NameRecord record = NameRecord.of(state, latest.nameId());
-    NameRecord.Decided decided = record.decided().orElse(NameRecord.Decided.NOTHING);
+    NameRecord.DecisionCounter decided =
+        record.decided().orElse(NameRecord.DecisionCounter.NOTHING);
     return new NameHistory(
         new DecisionStamp(JournalRevision.journal(state), decided.sequence()),
-        record.withdrawn().stream().map(NameRecord.Withdrawn::number).distinct().toList(),
+        record.withdrawn().stream().map(NameRecord.WithdrawnBuild::number).distinct().toList(),
         decided.takenBackUpTo(),
         all.newestFirst()
             .takeWhile(version -> version.number() > latest.number())
@@ -211,7 +212,7 @@ final class ViewProjection {
   }
 
   private SiteImage seenBy(
-      AccountId reader, NamedVersions named, Image image, Optional<Latest> asLatest) {
+      AccountId reader, ImageVersions named, Image image, Optional<Latest> asLatest) {
     ClusterState state = named.state();
     ImageJson json = catalog.image(state, reader, image.imageId(), Instant.EPOCH).orElseThrow();
     return new SiteImage(
@@ -219,7 +220,7 @@ final class ViewProjection {
         // each coordinator the same text.
         json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
         image.disks(state).map(Snapshot::geometry).toList(),
-        Open.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
+        OpenEnum.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
         asLatest.isPresent(),
         asLatest.flatMap(Latest::notice),
         asLatest.map(Latest::releasedLater).orElse(List.of()),
@@ -230,6 +231,6 @@ final class ViewProjection {
             .map(Image::imageId)
             .sorted()
             .toList(),
-        ReadSource.refusalAtSite(state, image));
+        ReadSourceSelector.refusalAtSite(state, image));
   }
 }

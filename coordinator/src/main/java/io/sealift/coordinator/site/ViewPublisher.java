@@ -1,7 +1,7 @@
 package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.account.SecretSealer;
-import io.sealift.coordinator.progress.KnownViews;
+import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
@@ -51,27 +51,31 @@ public final class ViewPublisher {
   private final ViewProjection projection;
   private final TextSigner signer;
   private final Sender sender;
-  private final KnownViews known;
+  private final ViewSyncTracker known;
   private final Map<RegionId, ViewHead> sent = new HashMap<>();
   private final Map<RegionId, Lag> lags = new HashMap<>();
   private long changes = -1;
   private boolean wasOwner;
 
   public ViewPublisher(
-      Journal journal, CatalogPolicy policy, SecretSealer sealer, Sender sender, KnownViews known) {
+      Journal journal,
+      CatalogPolicy policy,
+      SecretSealer sealer,
+      Sender sender,
+      ViewSyncTracker known) {
     this.journal = journal;
     this.projection = new ViewProjection(policy, sealer);
     this.signer = sealer.signer();
     this.sender = sender;
     this.known = known;
-    known.followed();
+    known.enableWaiting();
   }
 
   /**
    * Sends the changes, and answers waiting callers. It costs almost nothing while nothing changes.
    */
   public void step(Instant now) {
-    long asked = known.questions();
+    long asked = known.waiterSequence();
     long newest = journal.changes();
     boolean isOwner = journal.isOwner();
     if (isOwner != wasOwner) {
@@ -87,7 +91,7 @@ public final class ViewPublisher {
     }
     changes = newest;
     wasOwner = isOwner;
-    known.answer(asked, now);
+    known.completeWaiters(asked, now);
   }
 
   private boolean forgetLagging(Instant now) {
@@ -111,11 +115,11 @@ public final class ViewPublisher {
   private void update(RegionId region, boolean isOwner, Instant now) {
     Optional<ViewDraft> draft = journal.read(state -> projection.of(state, region));
     if (draft.isEmpty()) {
-      known.keeps(region, journal.read(state -> ViewProjection.whyKept(state, region)), now);
+      known.keepLastView(region, journal.read(state -> ViewProjection.whyKept(state, region)), now);
       return;
     }
     ViewHead head = draft.get().head(signer);
-    known.wants(region, head.id(), now);
+    known.setDesiredView(region, head.id(), now);
     if (isOwner && journal.isOwner()) {
       send(region, draft.get(), head);
     }

@@ -5,7 +5,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -28,7 +28,7 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return regions.isEmpty() || regions.contains(region);
   }
 
-  public boolean covers(AccountId holder, NameId nameId) {
+  public boolean covers(AccountId holder, ImageNameId nameId) {
     return ImageName.isInScope(images, holder, nameId.account(), nameId.name());
   }
 
@@ -54,7 +54,7 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
   }
 
   /** Describes the scope for users, such as {@code pull web, db in south}. */
-  public String words() {
+  public String describe() {
     return allow.name().toLowerCase(Locale.ROOT)
         + (images.isEmpty() ? "" : " " + String.join(", ", images))
         + (regions.isEmpty()
@@ -63,6 +63,6 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
   }
 
   public AccessScopeJson json() {
-    return new AccessScopeJson(Open.of(allow), regions, images);
+    return new AccessScopeJson(OpenEnum.of(allow), regions, images);
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.protocol.api.AccountRole;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -31,10 +31,10 @@ public record Account(
   }
 
   @Override
-  public Set<Right> rights() {
+  public Set<AccessRight> rights() {
     return accessKeys.stream()
         .filter(StoredAccessKey::enabled)
-        .map(key -> Right.accessKey(key.id()))
+        .map(key -> AccessRight.accessKey(key.id()))
         .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -8,7 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.SnapshotCheck;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -54,8 +54,8 @@ public record CopyTask(
   }
 
   /** Returns the part of the task that identifies it in messages to agents. */
-  public TaskHead head() {
-    return new TaskHead(taskId, dispatch, jobId, region);
+  public TaskHeader head() {
+    return new TaskHeader(taskId, dispatch, jobId, region);
   }
 
   /**
@@ -72,7 +72,7 @@ public record CopyTask(
   }
 
   /** Returns the task without its outage, because its attempt makes progress. */
-  public CopyTask moving() {
+  public CopyTask withoutOutage() {
     return withOutage(Optional.empty());
   }
 
@@ -85,7 +85,7 @@ public record CopyTask(
   }
 
   /** Returns the task, not to be published again before the given time because of an outage. */
-  public CopyTask heldUp(Outage by, Instant notBefore) {
+  public CopyTask blockedBy(Outage by, Instant notBefore) {
     return parked(notBefore).withOutage(Optional.of(by));
   }
 

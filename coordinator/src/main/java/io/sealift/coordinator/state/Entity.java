@@ -1,7 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.sealift.model.Right;
+import io.sealift.model.AccessRight;
 import java.util.Set;
 
 /**
@@ -26,7 +26,7 @@ public sealed interface Entity
         TargetCopy,
         TargetHistory,
         CopyTask,
-        Garbage,
+        PendingSnapshotDeletion,
         RegionKey,
         Operation,
         AcceptedRequest,
@@ -50,18 +50,18 @@ public sealed interface Entity
         FinishedRestore,
         Scrub,
         Repair,
-        Mismatch,
+        DigestMismatch,
         UnreadSnapshots,
         UnknownStore,
         NameRecord,
-        UsedNumber,
+        HighestUsedVersion,
         Revocations,
         Share,
-        HeldName,
-        Follower,
+        UnconfirmedImageName,
+        FollowingHost,
         Hold,
         Version,
-        Suspended {
+        SuspendedRight {
   /** The record's key: {@code <kind>/<name>}. */
   String key();
 
@@ -69,7 +69,7 @@ public sealed interface Entity
    * The rights that this object gives to running work, for example to copies of an image. A change
    * that withdraws a right ends the work that needs it.
    */
-  default Set<Right> rights() {
+  default Set<AccessRight> rights() {
     return Set.of();
   }
 }

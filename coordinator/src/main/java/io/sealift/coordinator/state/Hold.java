@@ -3,7 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -52,8 +52,8 @@ public record Hold(
   }
 
   /** Returns {@code host:path} of the linked disk, quoted for a message. */
-  public String place() {
-    return Quotation.value(host + ":" + path);
+  public String location() {
+    return UntrustedText.value(host + ":" + path);
   }
 
   /** Returns the approximate size of this record in a backup, before compression. */

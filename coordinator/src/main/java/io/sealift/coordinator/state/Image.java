@@ -1,12 +1,12 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
@@ -56,8 +56,8 @@ public record Image(
   }
 
   @Override
-  public Set<Right> rights() {
-    return Set.of(Right.image(imageId));
+  public Set<AccessRight> rights() {
+    return Set.of(AccessRight.image(imageId));
   }
 
   /**
@@ -76,7 +76,7 @@ public record Image(
   }
 
   /** Names the image in a report for administrators. */
-  public String words() {
+  public String describe() {
     return "image %s (%s) of account %s".formatted(imageId, version, account);
   }
 
@@ -93,7 +93,7 @@ public record Image(
   }
 
   /** Whether the image's job has not ended. */
-  public boolean isBeingMade() {
+  public boolean isBeingCreated() {
     return status == ImageStatus.WAITING || status == ImageStatus.CREATING;
   }
 

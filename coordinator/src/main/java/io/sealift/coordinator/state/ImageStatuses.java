@@ -25,8 +25,8 @@ public final class ImageStatuses {
   private ImageStatuses() {}
 
   public static ImageStatus of(Entities state, Image image) {
-    return Unusable.of(state, image)
-        .map(Unusable::status)
+    return UnusableReason.of(state, image)
+        .map(UnusableReason::status)
         .orElseGet(() -> own(image, ImageProfile.of(state, image.imageId())));
   }
 

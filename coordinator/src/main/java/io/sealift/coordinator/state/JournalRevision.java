@@ -21,7 +21,7 @@ public record JournalRevision(String term, long revision) implements Entity {
   }
 
   /** Whether a change of this record may concern a site's view. */
-  public static boolean counts(String key) {
+  public static boolean affectsViews(String key) {
     return UNCOUNTED.stream().noneMatch(key::startsWith);
   }
 

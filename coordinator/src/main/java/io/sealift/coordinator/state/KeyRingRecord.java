@@ -24,7 +24,7 @@ public record KeyRingRecord(
     Optional<KeyRingId> ringId,
     Optional<Instant> givenUpAt,
     Optional<Problem> problem,
-    StoreKeys storeKeys)
+    MissingStoreKeys storeKeys)
     implements Entity, KeyRingRecordBuilder.With {
   public static final String KIND = "key-ring/";
 
@@ -46,7 +46,11 @@ public record KeyRingRecord(
         .orElseGet(
             () ->
                 new KeyRingRecord(
-                    region, Optional.empty(), Optional.empty(), Optional.empty(), StoreKeys.NONE));
+                    region,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    MissingStoreKeys.NONE));
   }
 
   public KeyRingCondition condition() {

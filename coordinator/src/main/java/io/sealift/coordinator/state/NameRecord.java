@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  */
 @JsonTypeName("name")
 public record NameRecord(
-    NameId id,
+    ImageNameId id,
     int deletedUpTo,
     Optional<ReplicationRule> rule,
-    List<Withdrawn> withdrawn,
-    Optional<Decided> decided)
+    List<WithdrawnBuild> withdrawn,
+    Optional<DecisionCounter> decided)
     implements Entity {
   public static final String KIND = "name/";
 
@@ -35,7 +35,7 @@ public record NameRecord(
   public static final int MAX_WITHDRAWN = 500;
 
   /** The number and build of a withdrawn version. It is kept after the version's deletion. */
-  public record Withdrawn(int number, Build build) {}
+  public record WithdrawnBuild(int number, Build build) {}
 
   /**
    * Counts a name's release decisions, so that hosts can tell a new one from the replay of an old
@@ -43,8 +43,8 @@ public record NameRecord(
    *
    * @param sequence grows with each release, and when a release is taken back
    */
-  public record Decided(long sequence, int takenBackUpTo) {
-    public static final Decided NOTHING = new Decided(0, 0);
+  public record DecisionCounter(long sequence, int takenBackUpTo) {
+    public static final DecisionCounter NOTHING = new DecisionCounter(0, 0);
   }
 
   public NameRecord {
@@ -53,7 +53,7 @@ public record NameRecord(
             withdrawn.subList(Math.max(0, withdrawn.size() - MAX_WITHDRAWN), withdrawn.size()));
   }
 
-  public static NameRecord of(Entities state, NameId id) {
+  public static NameRecord of(Entities state, ImageNameId id) {
     return state
         .find(NameRecord.class, KIND + id)
         .orElseGet(() -> new NameRecord(id, 0, Optional.empty(), List.of(), Optional.empty()));
@@ -75,9 +75,9 @@ public record NameRecord(
    * @param takenBack the version that hosts must leave for an older one; 0 if there is none
    */
   public NameRecord afterDecision(Instant now, int takenBack) {
-    Decided last = decided.orElse(Decided.NOTHING);
-    Decided next =
-        new Decided(
+    DecisionCounter last = decided.orElse(DecisionCounter.NOTHING);
+    DecisionCounter next =
+        new DecisionCounter(
             Math.max(last.sequence() + 1, now.getEpochSecond()),
             Math.max(last.takenBackUpTo(), takenBack));
     return new NameRecord(id, deletedUpTo, rule, withdrawn, Optional.of(next));
@@ -94,7 +94,9 @@ public record NameRecord(
 
   /** Returns the numbers under which this build is withdrawn. */
   public Stream<Integer> withdrawnAs(Build build) {
-    return withdrawn.stream().filter(entry -> entry.build().isSameAs(build)).map(Withdrawn::number);
+    return withdrawn.stream()
+        .filter(entry -> entry.build().isSameAs(build))
+        .map(WithdrawnBuild::number);
   }
 
   /** Replaces the withdrawn builds of one version. With none, they may be imported again. */
@@ -105,7 +107,7 @@ public record NameRecord(
         rule,
         Stream.concat(
                 withdrawn.stream().filter(entry -> entry.number() != number),
-                builds.distinct().map(build -> new Withdrawn(number, build)))
+                builds.distinct().map(build -> new WithdrawnBuild(number, build)))
             .toList(),
         decided);
   }

@@ -25,13 +25,13 @@ public record RebuildTally(
     int keys,
     int added,
     int known,
-    Lost lost,
+    LostSnapshots lost,
     int leftAlone,
     List<String> lines,
     int unlisted)
     implements RebuildTallyBuilder.With {
   public static final RebuildTally NONE =
-      new RebuildTally(Optional.empty(), 0, 0, 0, new Lost(0, List.of()), 0, List.of(), 0);
+      new RebuildTally(Optional.empty(), 0, 0, 0, new LostSnapshots(0, List.of()), 0, List.of(), 0);
 
   // The whole tally is journaled again with each page of the report, so it must stay small.
   private static final int MAX_LINES = 1_000;
@@ -91,16 +91,17 @@ public record RebuildTally(
   /**
    * The snapshots that the store does not have.
    *
-   * @param unreported the first of these snapshots. The report lists them when the rebuild ends, unless a repair has
-   *     replaced them
+   * @param unreported the first of these snapshots. The report lists them when the rebuild ends,
+   *     unless a repair has replaced them
    */
-  public record Lost(int count, List<SnapshotId> unreported) {
-    public Lost {
+  public record LostSnapshots(int count, List<SnapshotId> unreported) {
+    public LostSnapshots {
       unreported = unreported.stream().limit(MAX_LINES).toList();
     }
 
-    public Lost with(SnapshotId snapshot) {
-      return new Lost(count + 1, Stream.concat(unreported.stream(), Stream.of(snapshot)).toList());
+    public LostSnapshots with(SnapshotId snapshot) {
+      return new LostSnapshots(
+          count + 1, Stream.concat(unreported.stream(), Stream.of(snapshot)).toList());
     }
   }
 }

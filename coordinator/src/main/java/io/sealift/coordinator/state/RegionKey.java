@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
-import io.sealift.model.Right;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
@@ -103,9 +103,9 @@ public record RegionKey(
   }
 
   @Override
-  public Set<Right> rights() {
+  public Set<AccessRight> rights() {
     return description.state() == KeyState.ENABLED
-        ? Set.of(Right.key(description.keyId()))
+        ? Set.of(AccessRight.key(description.keyId()))
         : Set.of();
   }
 

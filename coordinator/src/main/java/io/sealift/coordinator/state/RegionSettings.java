@@ -32,7 +32,7 @@ public record RegionSettings(
     return KIND + region;
   }
 
-  public RegionSettings direct() {
+  public RegionSettings withoutHub() {
     return new RegionSettings(region, Optional.empty(), calendar, maxOfflineSeconds);
   }
 }

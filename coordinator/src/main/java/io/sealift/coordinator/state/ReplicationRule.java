@@ -3,7 +3,7 @@ package io.sealift.coordinator.state;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.NameJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -40,7 +40,7 @@ public record ReplicationRule(
     Optional<Long> maxWaitSeconds,
     long graceSeconds,
     boolean manual,
-    Optional<Transfer> transfer,
+    Optional<TransferMode> transfer,
     List<PublisherKey> trust,
     List<RegionId> excluded)
     implements ReplicationRuleBuilder.With {

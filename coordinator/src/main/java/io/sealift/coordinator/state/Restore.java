@@ -34,7 +34,7 @@ public record Restore(
     implements Entity, RestoreBuilder.With {
   public static final String KEY = "engine/restore";
 
-  /** Tells users why work waits in a region that a restore {@link #holds}. */
+  /** Tells users why work waits in a region that a restore {@link #awaitsComparison}. */
   public static final String WAITS = "the region has not reported its images since the restore";
 
   /** One region may have lost its view together with the head office, and one may lie. */
@@ -67,7 +67,7 @@ public record Restore(
    * Whether the journal may be outdated about this region. No work starts there, and nothing is
    * deleted.
    */
-  public static boolean holds(Entities state, RegionId region) {
+  public static boolean awaitsComparison(Entities state, RegionId region) {
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
   }
 

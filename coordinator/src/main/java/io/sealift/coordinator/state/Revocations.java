@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param name empty for the list of the access keys
  * @param entries at most one for each subject, the newest first
  */
-public record Revocations(Optional<NameId> name, List<Entry> entries) implements Entity {
+public record Revocations(Optional<ImageNameId> name, List<Entry> entries) implements Entity {
   public static final String KIND = "revocations/";
 
   /** The most entries of each kind, because a site downloads the whole list at each change. */
@@ -44,7 +44,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
   public record Entry(
       Kind kind,
       String id,
-      Optional<NameRecord.Withdrawn> build,
+      Optional<NameRecord.WithdrawnBuild> build,
       boolean revoked,
       DecisionStamp stamp,
       Optional<Recovery> recovery) {
@@ -65,7 +65,7 @@ public record Revocations(Optional<NameId> name, List<Entry> entries) implements
     entries = List.copyOf(entries);
   }
 
-  public static Revocations of(Entities state, Optional<NameId> name) {
+  public static Revocations of(Entities state, Optional<ImageNameId> name) {
     Revocations none = new Revocations(name, List.of());
     return state.find(Revocations.class, none.key()).orElse(none);
   }

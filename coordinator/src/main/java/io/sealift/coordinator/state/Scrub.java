@@ -22,7 +22,7 @@ public record Scrub(
     long everySeconds,
     long bytesPerSecond,
     Optional<Pass> pass,
-    Optional<Ended> last)
+    Optional<FinishedPass> last)
     implements Entity, ScrubBuilder.With {
   public static final String KIND = "scrub/";
   private static final Duration DEFAULT_EVERY = Duration.ofDays(30);
@@ -48,7 +48,7 @@ public record Scrub(
   }
 
   /** A pass that has ended. */
-  public record Ended(Instant startedAt, Instant endedAt, long unchecked) {}
+  public record FinishedPass(Instant startedAt, Instant endedAt, long unchecked) {}
 
   public static Scrub of(Entities state, RegionId region) {
     return state
@@ -74,6 +74,6 @@ public record Scrub(
 
   public Scrub ended(Pass whole, Instant now) {
     return withPass(Optional.empty())
-        .withLast(Optional.of(new Ended(whole.startedAt(), now, whole.unchecked())));
+        .withLast(Optional.of(new FinishedPass(whole.startedAt(), now, whole.unchecked())));
   }
 }

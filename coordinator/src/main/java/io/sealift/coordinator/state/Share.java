@@ -1,8 +1,8 @@
 package io.sealift.coordinator.state;
 
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
-import io.sealift.model.Right;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -26,14 +26,14 @@ public record Share(String id, Subject subject, AccountId account, Instant since
    * @param number empty for all versions of the name
    */
   public record Subject(
-      Optional<NameId> nameId, Optional<Integer> number, Optional<ImageId> imageId) {
+      Optional<ImageNameId> nameId, Optional<Integer> number, Optional<ImageId> imageId) {
     public Subject {
       if (nameId.isPresent() == imageId.isPresent() || (number.isPresent() && nameId.isEmpty())) {
         throw new IllegalArgumentException("a share is of a name, a version or an image");
       }
     }
 
-    public static Subject of(NameId nameId) {
+    public static Subject of(ImageNameId nameId) {
       return new Subject(Optional.of(nameId), Optional.empty(), Optional.empty());
     }
 
@@ -74,13 +74,15 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   public static List<Share> withSuspended(Entities state, Subject subject) {
     return Stream.concat(
             under(state, subject).stream(),
-            state.all(Suspended.OfShare.class, Suspended.KIND + subject.keyPrefix()).stream()
-                .map(Suspended.OfShare::share))
+            state
+                .all(SuspendedRight.SuspendedShare.class, SuspendedRight.KIND + subject.keyPrefix())
+                .stream()
+                .map(SuspendedRight.SuspendedShare::share))
         .toList();
   }
 
   /** Returns the name of the images that this share covers. */
-  public NameId name(Entities state) {
+  public ImageNameId name(Entities state) {
     return subject
         .nameId()
         .orElseGet(() -> subject.imageId().flatMap(state::image).orElseThrow().version().nameId());
@@ -95,7 +97,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   }
 
   @Override
-  public Set<Right> rights() {
-    return Set.of(Right.share(id));
+  public Set<AccessRight> rights() {
+    return Set.of(AccessRight.share(id));
   }
 }

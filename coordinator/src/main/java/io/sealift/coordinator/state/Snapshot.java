@@ -68,7 +68,9 @@ public record Snapshot(
     return new SnapshotPlan(snapshotId, geometry, digest, compressed, source);
   }
 
-  /** Returns a check that covers all files of the snapshot. Empty until the snapshot is committed. */
+  /**
+   * Returns a check that covers all files of the snapshot. Empty until the snapshot is committed.
+   */
   public Optional<SnapshotCheck> wholeCheck() {
     return committed.map(data -> SnapshotCheck.of(data, digest));
   }

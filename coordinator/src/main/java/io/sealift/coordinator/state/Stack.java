@@ -48,7 +48,7 @@ public record Stack(
   }
 
   /** What the owner did with a stack. */
-  public enum Act {
+  public enum ChangeType {
     UPDATED,
     /** The stack is shown for some more time, because clients wait until it is deleted. */
     DELETED
@@ -59,7 +59,7 @@ public record Stack(
    *
    * @param at in the engine's time
    */
-  public record Change(Act act, Instant at) {}
+  public record Change(ChangeType act, Instant at) {}
 
   public Stack {
     tags = Map.copyOf(tags);
@@ -67,7 +67,7 @@ public record Stack(
   }
 
   public boolean isDeleted() {
-    return change.filter(last -> last.act() == Act.DELETED).isPresent();
+    return change.filter(last -> last.act() == ChangeType.DELETED).isPresent();
   }
 
   public Stack rolledBack() {
@@ -75,11 +75,11 @@ public record Stack(
   }
 
   public Stack deleted(Instant at) {
-    return withChange(Optional.of(new Change(Act.DELETED, at)));
+    return withChange(Optional.of(new Change(ChangeType.DELETED, at)));
   }
 
   public Stack updated(Instant at) {
-    return withChange(Optional.of(new Change(Act.UPDATED, at)));
+    return withChange(Optional.of(new Change(ChangeType.UPDATED, at)));
   }
 
   @Override

@@ -9,7 +9,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -42,8 +42,8 @@ public record TargetCopy(
     int failedAttempts,
     int round,
     Instant createdAt,
-    Transfer transfer,
-    Optional<Hop> hop)
+    TransferMode transfer,
+    Optional<SourceOverride> hop)
     implements Entity, TargetCopyBuilder.With {
   public static final String KIND = "target/";
 
@@ -59,13 +59,13 @@ public record TargetCopy(
    * Whether the target counts against the account's limit of running copies in the region. An
    * import does not count: it waits for uploads from its user, and must not delay copies meanwhile.
    */
-  public boolean takesPlace() {
+  public boolean countsAsRunning() {
     return !imported && state.isRunning();
   }
 
   /** Whether the target needs blocks from its source now. */
   public boolean needsLink() {
-    return takesPlace() && !(state instanceof TargetState.Committing);
+    return countsAsRunning() && !(state instanceof TargetState.Committing);
   }
 
   /** Returns the source's region or the hub, while the target needs blocks from it. */
@@ -86,8 +86,8 @@ public record TargetCopy(
   }
 
   /** Returns the name under which the target reports wrong bytes. */
-  public Mismatch.Reporter reporter() {
-    return Mismatch.Reporter.ofRegion(account, region);
+  public DigestMismatch.Reporter reporter() {
+    return DigestMismatch.Reporter.ofRegion(account, region);
   }
 
   @Override
@@ -101,12 +101,12 @@ public record TargetCopy(
    */
   public Optional<RegionId> awaitedHub() {
     return hop.filter(way -> way.copy().isEmpty() && state instanceof TargetState.Waiting)
-        .map(Hop::via);
+        .map(SourceOverride::via);
   }
 
   /** The hub's copy, while the target reads it. */
-  public Optional<Hop.HubCopy> hubCopy() {
-    return state.isEnd() ? Optional.empty() : hop.flatMap(Hop::copy);
+  public Optional<SourceOverride.HubCopy> hubCopy() {
+    return state.isEnd() ? Optional.empty() : hop.flatMap(SourceOverride::copy);
   }
 
   public TargetCopy withFailedAttempt() {

@@ -11,7 +11,7 @@ import java.util.Comparator;
  *
  * @param number 1 to 999,999,999, in the order of acceptance
  */
-public record VersionId(NameId nameId, int number) implements Comparable<VersionId> {
+public record VersionId(ImageNameId nameId, int number) implements Comparable<VersionId> {
 
   public static final int MAX_NUMBER = 999_999_999;
   private static final Comparator<VersionId> ORDER =
@@ -31,7 +31,7 @@ public record VersionId(NameId nameId, int number) implements Comparable<Version
 
   /** Returns the version of an image without a name. Its id serves as its name. */
   public static VersionId unnamed(AccountId account, ImageId image) {
-    return new NameId(account, image.value()).version(1);
+    return new ImageNameId(account, image.value()).version(1);
   }
 
   @Override

@@ -33,7 +33,8 @@ final class RecordAuthenticatorTest {
   @BeforeEach
   void accounts(@TempDir Path directory) throws Exception {
     sealer = SecretSealer.open(directory.resolve("a.key"));
-    authenticator = new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses());
+    authenticator =
+        new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker());
     account("alice", AccountRole.OPERATOR, "ak-alice", true);
     account("watcher", AccountRole.VIEWER, "ak-watcher", true);
     account("gone", AccountRole.OPERATOR, "ak-gone", false);
@@ -86,7 +87,7 @@ final class RecordAuthenticatorTest {
     headers.put(RecordSignature.ACCESS_KEY_ID, "ak-watcher");
     assertRefused(headers, VALUE, refusal);
     RecordAuthenticator elsewhere =
-        new RecordAuthenticator(sealer, "another-topic", new LastUses());
+        new RecordAuthenticator(sealer, "another-topic", new AccessKeyUseTracker());
     assertThatThrownBy(() -> elsewhere.authenticate(state, signed("ak-alice", NOW), VALUE, NOW))
         .hasMessage(refusal);
   }

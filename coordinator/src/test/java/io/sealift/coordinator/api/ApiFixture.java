@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.AccessKeyMint;
+import io.sealift.coordinator.account.AccessKeyFactory;
+import io.sealift.coordinator.account.AccessKeyUseTracker;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.CoordinatorFiles;
-import io.sealift.coordinator.account.LastUses;
 import io.sealift.coordinator.account.NonceCache;
-import io.sealift.coordinator.account.RefusalLimit;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.rest.DryRun;
 import io.sealift.coordinator.audit.RecordedAudits;
@@ -18,12 +18,12 @@ import io.sealift.coordinator.backup.FakeBackupSource;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.problem.CoordinatorHealth;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.state.Account;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
@@ -90,7 +90,7 @@ final class ApiFixture implements AutoCloseable {
 
   final ClusterView view = new ClusterView();
   final FakeJournal cluster = new FakeJournal(view);
-  final OperationWatch ends = new OperationWatch(view);
+  final CompletionWaiter ends = new CompletionWaiter(view);
   final FakeEngine engine = new FakeEngine();
   final NoKafkaAccess topics = new NoKafkaAccess();
   final FakeArchive archive = new FakeArchive();
@@ -144,7 +144,7 @@ final class ApiFixture implements AutoCloseable {
     this(directory, settings, noRefusalLimit());
   }
 
-  ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals)
+  ApiFixture(Path directory, ApiSettings settings, AuthFailureLimiter refusals)
       throws IOException, InterruptedException {
     this(
         directory,
@@ -153,11 +153,12 @@ final class ApiFixture implements AutoCloseable {
         TestPolicies.defaults(Set.of(FakeJournal.EAST, FakeJournal.WEST)));
   }
 
-  ApiFixture(Path directory, Policy policy) throws IOException, InterruptedException {
+  ApiFixture(Path directory, EnginePolicy policy) throws IOException, InterruptedException {
     this(directory, ApiSettings.listeningOn("127.0.0.1", 0), noRefusalLimit(), policy);
   }
 
-  private ApiFixture(Path directory, ApiSettings settings, RefusalLimit refusals, Policy policy)
+  private ApiFixture(
+      Path directory, ApiSettings settings, AuthFailureLimiter refusals, EnginePolicy policy)
       throws IOException, InterruptedException {
     certificates =
         new ClusterCertificates(Optional.of(authority(directory)), "kafka:9092", view, () -> now);
@@ -184,8 +185,9 @@ final class ApiFixture implements AutoCloseable {
                 archive,
                 agents,
                 progress,
-                new Authenticator(view, sealer, nonces, nonceLog, refusals, new LastUses()),
-                new AccessKeyMint(sealer, new RandomIdSource()),
+                new Authenticator(
+                    view, sealer, nonces, nonceLog, refusals, new AccessKeyUseTracker()),
+                new AccessKeyFactory(sealer, new RandomIdSource()),
                 tickets,
                 (state, account, request) -> dryRun.check(state, account, request),
                 policy.catalog(),
@@ -208,8 +210,8 @@ final class ApiFixture implements AutoCloseable {
     metricsPort = server.startMetrics("127.0.0.1", 0);
   }
 
-  private static RefusalLimit noRefusalLimit() {
-    return new RefusalLimit(Integer.MAX_VALUE, new SimpleMeterRegistry());
+  private static AuthFailureLimiter noRefusalLimit() {
+    return new AuthFailureLimiter(Integer.MAX_VALUE, new SimpleMeterRegistry());
   }
 
   private AuthoritySettings authority(Path directory) throws IOException {

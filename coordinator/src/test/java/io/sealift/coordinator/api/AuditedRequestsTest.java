@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.security.signature.AccessKey;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +47,7 @@ final class AuditedRequestsTest {
         new ApiFixture(
             directory,
             ApiSettings.listeningOn("127.0.0.1", 0),
-            new RefusalLimit(MOST, new SimpleMeterRegistry()));
+            new AuthFailureLimiter(MOST, new SimpleMeterRegistry()));
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
   }
@@ -128,7 +128,8 @@ final class AuditedRequestsTest {
     "NOT_ADMINISTRATOR, DENIED",
     "NOT_PERMITTED, DENIED"
   })
-  void aRefusalOfTheEngineIsRecordedWithItsCode(Reason reason, String outcome) throws Exception {
+  void aRefusalOfTheEngineIsRecordedWithItsCode(RefusalReason reason, String outcome)
+      throws Exception {
     api.engine.decides((account, command) -> FakeEngine.refused(reason, "jobId", "has ended"));
 
     api.post("/v1/jobs/j-made/cancel", "");

@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 final class BackupRoutesTest extends ProblemsFixture {
-  private final RecoveryKey key = RecoveryKey.draw();
-  private final RecoveryKey other = RecoveryKey.draw();
+  private final RecoveryKey key = RecoveryKey.generate();
+  private final RecoveryKey other = RecoveryKey.generate();
 
   private int post(String path, Object body) throws Exception {
     return api.send(
@@ -58,7 +58,8 @@ final class BackupRoutesTest extends ProblemsFixture {
   @Test
   void theGaugesShowABackupThatHasNotLeftItsMachine() throws Exception {
     set(RecoveryKeys.of(key), key);
-    api.backups.round(new ClusterBackups.Sites(() -> true, region -> false, (to, message) -> {}));
+    api.backups.runRound(
+        new ClusterBackups.SiteChannel(() -> true, region -> false, (to, message) -> {}));
     pass(60);
 
     assertThat(api.metrics())

@@ -3,7 +3,7 @@ package io.sealift.coordinator.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.account.AccessKeyMint;
+import io.sealift.coordinator.account.AccessKeyFactory;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
 import io.sealift.model.AccountId;
@@ -350,7 +350,8 @@ final class BadSignatureTest {
       throws Exception {
     try (ApiFixture one = new ApiFixture(directory);
         ApiFixture two = new ApiFixture(directory)) {
-      AccessKeyMint.Minted minted = new AccessKeyMint(one.sealer, new RandomIdSource()).mint();
+      AccessKeyFactory.GeneratedKey minted =
+          new AccessKeyFactory(one.sealer, new RandomIdSource()).create();
       AccessKey key = minted.key();
       BearerToken token = BearerToken.of(key, one.now.plusSeconds(600));
       StoredAccessKey enabled = new StoredAccessKey(key.id(), minted.sealedSecret(), true);

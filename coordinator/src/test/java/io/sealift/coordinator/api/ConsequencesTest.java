@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -93,8 +93,8 @@ final class ConsequencesTest extends ProblemsFixture {
             empty(),
             empty(),
             Optional.of(ProgramRelease.CURRENT));
-    api.cluster.put(new Follower(new NameId(ALICE, "m-web"), ALICE, report, NOW));
-    api.agents.views().wants(WEST, "view-2", NOW);
+    api.cluster.put(new FollowingHost(new ImageNameId(ALICE, "m-web"), ALICE, report, NOW));
+    api.agents.views().setDesiredView(WEST, "view-2", NOW);
     offline(WEST, EAST);
 
     assertThat(listed(ALICE_KEY)).containsExactly("NO_AGENT west");

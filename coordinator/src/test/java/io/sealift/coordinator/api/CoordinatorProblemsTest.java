@@ -59,9 +59,9 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     var claim =
         new AgentMessage.IdClaimed(
             copy.agentId(), EAST, "real", new Endpoint("10.0.0.2", 9102), Optional.empty());
-    api.agents.heard(copy, api.now.minusSeconds(2));
+    api.agents.recordRegistration(copy, api.now.minusSeconds(2));
     assertThat(api.agents.answer(claim, api.now.minusSeconds(1))).isEmpty();
-    api.agents.heard(copy, api.now);
+    api.agents.recordRegistration(copy, api.now);
     Optional<Endpoint> heldAt = api.agents.answer(claim, api.now).orElseThrow().heldAt();
     var unused =
         api.agents.answer(

@@ -5,7 +5,7 @@ import static io.sealift.coordinator.api.FakeJournal.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -168,7 +168,7 @@ final class DocumentedErrorsTest {
         request.put(parts[0], parts[1]);
       }
     }
-    Product product = productOf(action);
+    AlibabaProduct product = productOf(action);
     Map<String, String> parameters =
         rpc.old(ApiFixture.ALICE_KEY, action, "Version", product.version());
     parameters.putAll(request);
@@ -178,11 +178,11 @@ final class DocumentedErrorsTest {
     RpcClient.assertRefused(reply, status, code);
     assertThat(reply.json().path("Message").asText()).isEqualTo(message);
     assertThat(reply.json().path("HttpStatus").asInt())
-        .isEqualTo(product == Product.KMS ? status : 0);
+        .isEqualTo(product == AlibabaProduct.KMS ? status : 0);
     assertThat(engine.takeBack()).isEmpty();
   }
 
-  private static Product productOf(String action) {
+  private static AlibabaProduct productOf(String action) {
     return GoodRequests.actions()
         .filter(spec -> spec.name().equals(action))
         .map(ActionSpec::product)

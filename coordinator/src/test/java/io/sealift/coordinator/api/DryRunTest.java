@@ -9,9 +9,9 @@ import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.BaseJson;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ final class DryRunTest extends WithApi {
             false,
             17,
             3,
-            Optional.of(KeyReference.SERVICE).map(Open::of),
+            Optional.of(KeyReference.SERVICE).map(OpenEnum::of),
             Optional.empty(),
             Optional.of(new BaseJson("m-old", "web:1")),
             Optional.of(5L),
@@ -49,7 +49,7 @@ final class DryRunTest extends WithApi {
   void itChangesNothingAndSaysThatNobodyTriedTheKey() throws Exception {
     planned(Optional.empty());
     // Nothing listens where this one says it does.
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     Reply reply = api.post("/v1/jobs", COPY);
 
     assertThat(reply.status()).isEqualTo(200);
@@ -80,7 +80,7 @@ final class DryRunTest extends WithApi {
 
   @Test
   void aProblemNamesAPublishedReason() throws Exception {
-    Refusal refusal = Refusal.of(Reason.NOT_AT_HUB, "targets[0]", "west", "south", "south");
+    Refusal refusal = Refusal.of(RefusalReason.NOT_AT_HUB, "targets[0]", "west", "south", "south");
     planned(Optional.of(TargetProblem.of(refusal)));
 
     assertThat(api.post("/v1/jobs", COPY).json().at("/targets/0/problem/reason").asText())

@@ -22,12 +22,12 @@ final class FakeArchive implements Archive {
   }
 
   @Override
-  public ListPage.Part<ArchivedWork> jobs(AccountId account, ListPage page) {
+  public ListPage.Slice<ArchivedWork> jobs(AccountId account, ListPage page) {
     List<ArchivedWork> jobs =
         records.stream()
             .filter(work -> work.key().startsWith(CopyJob.KIND + account + "/"))
             .toList();
-    return new ListPage.Part<>(
+    return new ListPage.Slice<>(
         jobs.stream().skip(page.offset().orElse(0)).limit(page.limit().orElse(100)).toList(),
         jobs.size());
   }

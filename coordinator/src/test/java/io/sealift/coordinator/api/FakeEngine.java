@@ -8,8 +8,8 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.ImportAnswer;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ final class FakeEngine implements CommandSender {
         Instant.EPOCH);
   }
 
-  static CommandOutcome refused(Reason reason, String field, Object... details) {
+  static CommandOutcome refused(RefusalReason reason, String field, Object... details) {
     return new CommandOutcome(
         "c-1", Optional.empty(), Optional.of(Refusal.of(reason, field, details)), Instant.EPOCH);
   }

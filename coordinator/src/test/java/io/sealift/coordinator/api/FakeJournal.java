@@ -34,7 +34,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.WrappedKey;
 import java.time.Instant;
 import java.util.List;
@@ -180,7 +180,7 @@ final class FakeJournal {
             0,
             1,
             NOW,
-            Transfer.AUTO,
+            TransferMode.AUTO,
             Optional.empty()));
   }
 

@@ -42,7 +42,7 @@ final class FakeNonceLog implements NonceLog {
   }
 
   @Override
-  public void tell(String accessKeyId, String nonce, Instant expires) {
+  public void announce(String accessKeyId, String nonce, Instant expires) {
     told.add(nonce);
   }
 

@@ -9,11 +9,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
-import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
@@ -54,7 +54,7 @@ final class GoodRequests {
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsServices kms = new KmsServices(view, new OperationWatch(view), Optional.empty());
+    KmsServices kms = new KmsServices(view, new CompletionWaiter(view), Optional.empty());
 
     return ApiActions.of(ecs, kms).all().stream();
   }
@@ -122,8 +122,8 @@ final class GoodRequests {
   /** The interfaces have some actions of the same name, for other resources. */
   static Map<String, String> of(ActionSpec spec) {
     Map<String, String> request = of(spec.name());
-    if (request.containsKey("ResourceType") && spec.product() != Product.ECS) {
-      boolean isKey = spec.product() == Product.KMS;
+    if (request.containsKey("ResourceType") && spec.product() != AlibabaProduct.ECS) {
+      boolean isKey = spec.product() == AlibabaProduct.KMS;
       request.put("ResourceType", isKey ? "key" : "stack");
       request.put("ResourceId.1", isKey ? "key-1" : "stack-1");
     }

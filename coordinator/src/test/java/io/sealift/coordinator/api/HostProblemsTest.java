@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TestDigests;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** What lists and problems say about the hosts that follow an image. */
 final class HostProblemsTest extends ProblemsFixture {
-  private static final NameId WEB = new NameId(ALICE, "web");
+  private static final ImageNameId WEB = new ImageNameId(ALICE, "web");
 
   @BeforeEach
   void addTwoVersions() {
@@ -65,7 +65,7 @@ final class HostProblemsTest extends ProblemsFixture {
             Optional.of(version),
             failure,
             Optional.of(ProgramRelease.CURRENT));
-    api.cluster.put(new Follower(WEB, ALICE, report, NOW));
+    api.cluster.put(new FollowingHost(WEB, ALICE, report, NOW));
   }
 
   private List<String> hosts(AccessKey caller) throws Exception {
@@ -129,7 +129,7 @@ final class HostProblemsTest extends ProblemsFixture {
             WEB,
             3,
             Optional.empty(),
-            List.of(new NameRecord.Withdrawn(3, build)),
+            List.of(new NameRecord.WithdrawnBuild(3, build)),
             Optional.empty()));
     report("pve1", EAST, 3, true, "");
 

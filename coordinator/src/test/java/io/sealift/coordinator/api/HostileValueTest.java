@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Honoured;
-import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import java.nio.file.Path;
 import java.util.List;
@@ -144,13 +144,13 @@ final class HostileValueTest {
   }
 
   /** Valid values of a change: descriptions and tags are any printable text up to a length. */
-  private static boolean isGood(Product product, String parameter, String value) {
+  private static boolean isGood(AlibabaProduct product, String parameter, String value) {
     return switch (parameter) {
       case "Description",
           "DeletionProtectionDescription",
           "DestinationDescription",
           "DestinationSnapshotDescription" ->
-          value.length() <= (product == Product.KMS ? 8192 : 256) && isPrintable(value);
+          value.length() <= (product == AlibabaProduct.KMS ? 8192 : 256) && isPrintable(value);
       case "Tag.N.Key", "Tag.N.key", "Tag.N.Value", "Tag.N.value", "Tags.N.Key", "Tags.N.Value" ->
           value.length() <= 128 && isPrintable(value);
       case "ClientToken" -> value.matches("[\\x21-\\x7e]{1,64}");

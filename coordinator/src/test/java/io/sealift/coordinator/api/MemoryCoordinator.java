@@ -5,14 +5,14 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.backup.FakeBranch;
 import io.sealift.coordinator.decision.MemoryEngine;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.AccessKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,10 +44,10 @@ public final class MemoryCoordinator implements AutoCloseable {
   private volatile TestAgents.ControlPort agents = TestAgents.ControlPort.UNUSED;
 
   /** Starts a new cluster, in which each region has one agent. */
-  public MemoryCoordinator(Path directory, List<String> regions, Transfer transfer) {
+  public MemoryCoordinator(Path directory, List<String> regions, TransferMode transfer) {
     this.directory = directory;
     this.regions = regions.stream().map(RegionId::new).collect(Collectors.toSet());
-    Policy policy = TestPolicies.withTransfer(TestPolicies.defaults(this.regions), transfer);
+    EnginePolicy policy = TestPolicies.withTransfer(TestPolicies.defaults(this.regions), transfer);
     engine = new MemoryEngine(policy);
     api = start(directory, engine, policy);
     api.view
@@ -55,7 +55,7 @@ public final class MemoryCoordinator implements AutoCloseable {
         .forEach(engine::put);
   }
 
-  private static ApiFixture start(Path directory, MemoryEngine engine, Policy policy) {
+  private static ApiFixture start(Path directory, MemoryEngine engine, EnginePolicy policy) {
     ApiFixture started;
     try {
       started = new ApiFixture(directory, policy);
@@ -76,7 +76,7 @@ public final class MemoryCoordinator implements AutoCloseable {
   }
 
   /** Restarts on another port, with this value of the setting {@code copy.transfer}. */
-  public void restartWith(Transfer transfer) {
+  public void restartWith(TransferMode transfer) {
     api.close();
     api =
         start(
@@ -112,7 +112,7 @@ public final class MemoryCoordinator implements AutoCloseable {
       if (engine.isStopped(region)) {
         api.agents.left(agent.name());
       } else {
-        api.agents.heard(agent, now);
+        api.agents.recordRegistration(agent, now);
       }
     }
     branch.ifPresent(this::exchangeBackups);

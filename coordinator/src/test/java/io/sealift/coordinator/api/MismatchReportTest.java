@@ -13,8 +13,8 @@ import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
@@ -45,7 +45,8 @@ final class MismatchReportTest {
   void start(@TempDir Path directory) throws Exception {
     api = new ApiFixture(directory);
     for (RegionId region : List.of(EAST, WEST)) {
-      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
+      api.agents.recordRegistration(
+          TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
     }
     image = api.cluster.image("web", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     SnapshotId other = new SnapshotId("s-copy");
@@ -55,8 +56,8 @@ final class MismatchReportTest {
     api.engine.decides(
         (account, command) -> {
           var report = (HealthCommand.ReportMismatch) command;
-          var reporter = Mismatch.Reporter.ofKey(account, report.accessKeyId());
-          api.cluster.put(new Mismatch(report.snapshotId(), reporter, api.now));
+          var reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
+          api.cluster.put(new DigestMismatch(report.snapshotId(), reporter, api.now));
           return FakeEngine.accepted(report.snapshotId().value());
         });
   }
@@ -155,7 +156,7 @@ final class MismatchReportTest {
     api.cluster.put(disk().damaged(new Snapshot.Damage("a flipped bit", api.now)));
     api.cluster.put(image.withStatus(ImageStatus.DAMAGED));
     api.now = api.now.plus(Duration.ofMinutes(5));
-    api.agents.heard(TestAgents.agent("a-" + EAST, EAST, 1, 1, api.now), api.now);
+    api.agents.recordRegistration(TestAgents.agent("a-" + EAST, EAST, 1, 1, api.now), api.now);
 
     assertThat(offered(ALICE_KEY, "read")).isEqualTo("s-web");
     assertThat(api.send(ALICE_KEY, "POST", "/v1/images/m-web/download", "").message())
@@ -170,7 +171,8 @@ final class MismatchReportTest {
 
   @Test
   void theOwnerSeesAProblemThatNamesBothSides() throws Exception {
-    api.cluster.put(new Mismatch(DISK, Mismatch.Reporter.ofRegion(ALICE, WEST), api.now));
+    api.cluster.put(
+        new DigestMismatch(DISK, DigestMismatch.Reporter.ofRegion(ALICE, WEST), api.now));
 
     JsonNode problem = problems(ALICE_KEY).get(0);
 
@@ -185,7 +187,8 @@ final class MismatchReportTest {
 
   @Test
   void theReportOfAnotherAccountIsAWarningWithoutItsAccessKey() throws Exception {
-    api.cluster.put(new Mismatch(DISK, Mismatch.Reporter.ofKey(BOB, BOB_KEY.id()), api.now));
+    api.cluster.put(
+        new DigestMismatch(DISK, DigestMismatch.Reporter.ofKey(BOB, BOB_KEY.id()), api.now));
 
     JsonNode problem = problems(ALICE_KEY).get(0);
 

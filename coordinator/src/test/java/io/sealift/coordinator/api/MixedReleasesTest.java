@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -41,7 +41,7 @@ final class MixedReleasesTest extends ProblemsFixture {
   }
 
   private void runs(RegionId region, ProgramRelease program) {
-    api.agents.heard(
+    api.agents.recordRegistration(
         TestAgents.agent("second", region, 1, 1, api.now).withProgram(program), api.now);
   }
 
@@ -81,7 +81,7 @@ final class MixedReleasesTest extends ProblemsFixture {
 
   @Test
   void onlyItsAccountSeesAnOldHost() throws Exception {
-    NameId web = new NameId(ALICE, "web");
+    ImageNameId web = new ImageNameId(ALICE, "web");
     api.cluster.put(
         api.cluster
             .image("w", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT)
@@ -89,7 +89,7 @@ final class MixedReleasesTest extends ProblemsFixture {
     var report =
         new FollowApi.HostReport(
             "web", EAST, "pve1", "e", true, Optional.of(1), Optional.empty(), Optional.of(OLD));
-    api.cluster.put(new Follower(web, ALICE, report, api.now));
+    api.cluster.put(new FollowingHost(web, ALICE, report, api.now));
 
     assertThat(api.get("/v1/names").json().findValuesAsText("age")).containsExactly("TOO_OLD");
     assertThat(problem(ALICE_KEY, ProblemCode.PROGRAM_TOO_OLD).path("detail").asText())

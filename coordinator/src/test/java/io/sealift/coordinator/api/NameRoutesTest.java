@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** NameLookup, versions and names over REST and ECS; decided by the real rules. */
+/** ImageNameLookup, versions and names over REST and ECS; decided by the real rules. */
 final class NameRoutesTest extends WithApi {
   private static final Map<String, String> TAGS = Map.of("note", "initech");
   private DecidingEngine engine;
@@ -63,7 +63,7 @@ final class NameRoutesTest extends WithApi {
             new CopyJobId("j-" + id),
             Optional.empty(),
             FakeJournal.NOW,
-            new NameId(owner, name).version(number)));
+            new ImageNameId(owner, name).version(number)));
   }
 
   private Reply post(String path, String singleQuoted) throws Exception {
@@ -203,7 +203,7 @@ final class NameRoutesTest extends WithApi {
     ok(post("names/replicate", "{'name':'web','targets':[{'region':'east'}],'manual':true}"));
     image(ALICE, "web", 4, EAST);
     api.cluster.put(
-        Version.of(new ClusterState(), new NameId(ALICE, "web").version(4))
+        Version.of(new ClusterState(), new ImageNameId(ALICE, "web").version(4))
             .withStatus(Version.Status.READY));
 
     String rule = "{'name':'web','keep':2,'manual':%s,'dryRun':true}";

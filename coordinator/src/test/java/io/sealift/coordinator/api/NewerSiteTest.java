@@ -6,7 +6,7 @@ import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.problem.ProblemCode;
-import io.sealift.net.kafka.AgentListener;
+import io.sealift.net.kafka.AgentRegistrationListener;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.StrictJson;
 import java.util.Map;
@@ -18,7 +18,7 @@ final class NewerSiteTest extends ProblemsFixture {
   void aSiteWhoseMessagesNeedANewerReleaseIsNotOffline() throws Exception {
     pass(20, EAST);
     byte[] value = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
-    new AgentListener(api.agents, () -> api.now, () -> api.now)
+    new AgentRegistrationListener(api.agents, () -> api.now, () -> api.now)
         .handle(new ConsumerRecord<>(Topics.agents(WEST), 0, 0, "a-west", value));
 
     assertThat(listed(ADMIN_KEY)).containsExactly("PROGRAM_TOO_NEW west");

@@ -7,7 +7,7 @@ import static io.sealift.coordinator.api.FakeJournal.WEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.UnknownStore;
@@ -41,7 +41,7 @@ final class OversightTest extends ProblemsFixture {
       assertThat(api.send(ADMIN_KEY, "POST", path + "?account=alice", "").status()).isEqualTo(400);
     }
     assertThat(List.of(VersionApi.SHARE_IMAGE, VersionApi.CHANGE_SHARES, VersionApi.DROP_SHARE))
-        .noneMatch(route -> Permissions.isForOwner(route.toString()));
+        .noneMatch(route -> Permissions.allowsImpersonation(route.toString()));
   }
 
   @Test
@@ -49,7 +49,11 @@ final class OversightTest extends ProblemsFixture {
     CopyJobId id = new CopyJobId("j-other");
     api.cluster.put(
         Operation.begun(
-            id, ALICE, FakeJournal.EAST, Rebuilding.begun(Operation.Effect.ADD), FakeJournal.NOW));
+            id,
+            ALICE,
+            FakeJournal.EAST,
+            RebuildScheduler.newRebuild(Operation.Effect.ADD),
+            FakeJournal.NOW));
 
     assertThat(api.send(ADMIN_KEY, "POST", "/v1/operations/j-other/cancel", "").status())
         .isEqualTo(200);

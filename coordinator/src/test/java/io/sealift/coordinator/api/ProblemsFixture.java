@@ -41,7 +41,8 @@ abstract class ProblemsFixture {
   void pass(int seconds, RegionId... heard) {
     api.now = api.now.plusSeconds(seconds);
     for (RegionId region : heard) {
-      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
+      api.agents.recordRegistration(
+          TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
     }
   }
 

@@ -17,6 +17,7 @@ import io.sealift.coordinator.certificate.WatchedCertificate.Holder;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -25,7 +26,6 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
@@ -46,8 +46,8 @@ import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.LinkProbe;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.authority.CertificateAuthority;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -101,7 +101,8 @@ final class ProblemsTest extends ProblemsFixture {
   }
 
   private void ring(RegionId region, Optional<KeyRingRecord.Problem> problem) {
-    api.cluster.put(new KeyRingRecord(region, Optional.of(RING), empty(), problem, StoreKeys.NONE));
+    api.cluster.put(
+        new KeyRingRecord(region, Optional.of(RING), empty(), problem, MissingStoreKeys.NONE));
   }
 
   @Test
@@ -259,8 +260,8 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void backupsAndRestoresAreForAdministratorsAndWarningsComeLast() throws Exception {
-    api.backups.round(
-        new ClusterBackups.Sites(() -> true, region -> true, (region, message) -> {}));
+    api.backups.runRound(
+        new ClusterBackups.SiteChannel(() -> true, region -> true, (region, message) -> {}));
     api.cluster.put(new Restore(NOW, List.of(EAST), false, 0, Optional.empty()));
 
     assertThat(problems(ADMIN_KEY))
@@ -274,8 +275,9 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void aSealedVaultAndAFullStoreAreProblemsOfTheirRegions() throws Exception {
-    api.agents.heard(TestAgents.withVault("a-east", EAST, Optional.of("sealed"), NOW), NOW);
-    api.agents.heard(
+    api.agents.recordRegistration(
+        TestAgents.withVault("a-east", EAST, Optional.of("sealed"), NOW), NOW);
+    api.agents.recordRegistration(
         TestAgents.agent("a-west", WEST, 1, 1, new TestAgents.Store(9, 100), NOW), NOW);
 
     assertThat(listed(BOB_KEY)).containsExactly("KEYS_UNAVAILABLE east", "STORE_NEARLY_FULL west");
@@ -283,7 +285,7 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void anUnavailableStoreNamesItsServerAndEndsWithTheOutage() throws Exception {
-    api.agents.heard(
+    api.agents.recordRegistration(
         TestAgents.withBucket("a-east", EAST, Optional.of("no answer"), empty(), NOW), NOW);
 
     assertThat(listed(BOB_KEY)).containsExactly("STORE_UNAVAILABLE east");
@@ -358,7 +360,7 @@ final class ProblemsTest extends ProblemsFixture {
     assertThat(remedy(ProblemCode.LINK_CLOSED))
         .isEqualTo("image import FILE --name NAME:VERSION --region east");
     RegionId hub = new RegionId("hub");
-    api.agents.heard(TestAgents.agent("a-hub", hub, 1, 1, NOW), NOW);
+    api.agents.recordRegistration(TestAgents.agent("a-hub", hub, 1, 1, NOW), NOW);
     probeWest(hub, empty());
     assertThat(remedy(ProblemCode.LINK_CLOSED)).isEqualTo("region set east --via HUB");
 
@@ -376,12 +378,13 @@ final class ProblemsTest extends ProblemsFixture {
             WEST,
             port.certificateSha256(),
             port.endpoint(),
-            problem.map(Quotation::new),
+            problem.map(UntrustedText::new),
             0,
             empty());
     api.agents
         .links()
-        .heard(new AgentMessage.LinksProbed(new AgentId("a-" + from), from, List.of(probe)));
+        .onAgentMessage(
+            new AgentMessage.LinksProbed(new AgentId("a-" + from), from, List.of(probe)));
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.Command.CancelOperation;
 import io.sealift.coordinator.command.Command.RebuildRegion;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RebuildTally;
@@ -14,7 +14,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +90,8 @@ final class RebuildRouteTest {
     assertThat(rebuild("{\"adopt\":[\"s-1\"]}").message()).startsWith("adopt: must be \"all\", or");
     assertThat(api.engine.sent()).isEmpty();
 
-    api.engine.decides((account, command) -> FakeEngine.refused(Reason.CONFLICT, "region", "busy"));
+    api.engine.decides(
+        (account, command) -> FakeEngine.refused(RefusalReason.CONFLICT, "region", "busy"));
     Reply reply = rebuild("{}");
     assertThat(reply.status()).isEqualTo(409);
     assertThat(reply.message()).isEqualTo("region: busy");
@@ -101,7 +102,11 @@ final class RebuildRouteTest {
     CopyJobId id = new CopyJobId("j-rebuild");
     Operation running =
         Operation.begun(
-            id, new AccountId("admin"), new RegionId("east"), Rebuilding.begun(Effect.ADD), NOW);
+            id,
+            new AccountId("admin"),
+            new RegionId("east"),
+            RebuildScheduler.newRebuild(Effect.ADD),
+            NOW);
     api.cluster.put(running);
 
     assertThat(api.send(ApiFixture.ADMIN_KEY, "GET", "/v1/operations?limit=1", "").text())
@@ -131,7 +136,7 @@ final class RebuildRouteTest {
             new CopyJobId("j-other"),
             new AccountId("alice"),
             new RegionId("east"),
-            Rebuilding.begun(Effect.ADD),
+            RebuildScheduler.newRebuild(Effect.ADD),
             NOW));
     String all = "/v1/operations?allAccounts=true";
 

@@ -3,7 +3,7 @@ package io.sealift.coordinator.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.signature.AccessKey;
@@ -31,7 +31,9 @@ final class RefusalLimitTest {
 
   private ApiFixture fixture(Path directory) throws Exception {
     return new ApiFixture(
-        directory, ApiSettings.listeningOn("127.0.0.1", 0), RefusalLimit.usual(meters));
+        directory,
+        ApiSettings.listeningOn("127.0.0.1", 0),
+        AuthFailureLimiter.withDefaultLimit(meters));
   }
 
   private double counted(String metric) {
@@ -76,7 +78,7 @@ final class RefusalLimitTest {
 
   @Test
   void addressesAreCountedApartAndAsOneWhereThereAreTooMany() {
-    RefusalLimit limit = new RefusalLimit(1, meters);
+    AuthFailureLimiter limit = new AuthFailureLimiter(1, meters);
     Instant now = FakeJournal.NOW;
     assertThat(limit.count("a", now)).isTrue();
     assertThat(limit.count("b", now)).isTrue();

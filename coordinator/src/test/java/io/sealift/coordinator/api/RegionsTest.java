@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -30,7 +30,7 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.WrappedKey;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 final class RegionsTest extends WithApi {
   @Test
   void regionsShowTheirLiveAgentsAndOnesOwnLoad() throws Exception {
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
-    api.agents.heard(FakeJournal.agent("east-2", EAST, 2), NOW.minusSeconds(60));
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-2", EAST, 2), NOW.minusSeconds(60));
     api.cluster.job("j-bobs", BOB, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
     api.cluster.job("j-mine", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Waiting(NOW));
     JsonNode mine = api.get("/v1/regions").json().path("regions").path(0);
@@ -59,7 +59,7 @@ final class RegionsTest extends WithApi {
 
   @Test
   void aRegionStaysWhenItsAgentsHaveLeft() throws Exception {
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     api.agents.left(new AgentName(EAST, new AgentId("east-1")));
 
     JsonNode regions = api.get("/v1/regions").json().path("regions");
@@ -70,7 +70,7 @@ final class RegionsTest extends WithApi {
   @Test
   void aRegionTellsHowFastItsCopiesAre() throws Exception {
     api.cluster.job("j-mine", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Creating(NOW));
-    TaskHead head = new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-mine"), EAST);
+    TaskHeader head = new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-mine"), EAST);
     for (int second = 0; second < 10; second++) {
       AttemptId attempt = new AttemptId("a-" + second);
       api.progress.accept(
@@ -94,8 +94,9 @@ final class RegionsTest extends WithApi {
 
   @Test
   void theProblemOfOneAgentNamesItAndOnlyAdministratorsSeeTheLocation() throws Exception {
-    api.agents.heard(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
-    api.agents.heard(TestAgents.withVault("east-2", EAST, Optional.of("no token"), NOW), NOW);
+    api.agents.recordRegistration(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
+    api.agents.recordRegistration(
+        TestAgents.withVault("east-2", EAST, Optional.of("no token"), NOW), NOW);
 
     JsonNode region = api.get("/v1/regions").json().at("/regions/0");
 
@@ -119,11 +120,11 @@ final class RegionsTest extends WithApi {
                 disk.snapshotId(),
                 new SealId("c-1"),
                 new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA"))));
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     assertThat(api.get("/v1/regions").json().findValuesAsText("unprotectedImages"))
         .containsExactly("0");
 
-    api.agents.heard(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
+    api.agents.recordRegistration(TestAgents.withVault("east-1", EAST, Optional.empty(), NOW), NOW);
 
     JsonNode keys = api.get("/v1/regions").json().at("/regions/0/keyProtection");
     assertThat(keys.path("unprotectedImages").asInt()).isEqualTo(1);
@@ -138,7 +139,7 @@ final class RegionsTest extends WithApi {
             KeyRingCondition.MISSING, new AgentId("east-1"), "nothing in /keys");
     api.cluster.put(
         new KeyRingRecord(
-            EAST, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE));
+            EAST, Optional.empty(), Optional.empty(), Optional.of(problem), MissingStoreKeys.NONE));
 
     assertThat(api.get("/v1/regions").json().toString())
         .contains("MISSING")

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.state.KeyAlias;
@@ -26,7 +26,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -167,7 +167,7 @@ final class RestRoutesTest extends WithApi {
 
   @ParameterizedTest
   @CsvSource({"INVALID, 400", "NOT_FOUND, 404", "CONFLICT, 409", "FORBIDDEN, 403"})
-  void aRefusalBecomesItsStatus(Reason reason, int status) throws Exception {
+  void aRefusalBecomesItsStatus(RefusalReason reason, int status) throws Exception {
     api.engine.decides(
         (account, command) -> FakeEngine.refused(reason, "region", "no such region"));
     Reply reply = api.post("/v1/jobs", COPY);
@@ -253,8 +253,8 @@ final class RestRoutesTest extends WithApi {
     assertThat(api.engine.sent())
         .extracting(FakeEngine.Sent::command)
         .containsExactly(
-            new DeleteImage(Optional.empty(), "m-one", Retention.DELETE),
-            new DeleteImage(Optional.empty(), "m-one", Retention.KEEP));
+            new DeleteImage(Optional.empty(), "m-one", SnapshotRetention.DELETE),
+            new DeleteImage(Optional.empty(), "m-one", SnapshotRetention.KEEP));
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
@@ -49,7 +49,7 @@ final class RestoreRouteTest {
   @Test
   void aRestoreShowsItsRegionsAndSuspendedKeys() throws Exception {
     api.cluster.put(new Restore(NOW, List.of(new RegionId("east")), false, 0, Optional.empty()));
-    api.cluster.put(new Suspended.AccessKey(new AccountId("alice"), "ak-old"));
+    api.cluster.put(new SuspendedRight.AccessKey(new AccountId("alice"), "ak-old"));
 
     JsonNode restore = restore();
 
@@ -74,7 +74,7 @@ final class RestoreRouteTest {
         new Account.StoredAccessKey(
             "ak-host", "sealed", false, Optional.of(pull), Optional.of(NOW), Optional.of("pve1"));
     api.cluster.put(new Account(hosts, AccountRole.ADMINISTRATOR, List.of(key), NOW));
-    api.cluster.put(new Suspended.AccessKey(hosts, key.id()));
+    api.cluster.put(new SuspendedRight.AccessKey(hosts, key.id()));
 
     JsonNode shown = restore().at("/accessKeys/0");
 

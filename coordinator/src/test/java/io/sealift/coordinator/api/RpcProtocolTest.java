@@ -9,7 +9,7 @@ import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.RpcSignature;
@@ -320,7 +320,8 @@ final class RpcProtocolTest {
 
   @Test
   void theEnginesRefusalKeepsItsDocumentedCode() throws Exception {
-    api.engine.decides((account, command) -> FakeEngine.refused(Reason.COPY_COMPLETED, "imageId"));
+    api.engine.decides(
+        (account, command) -> FakeEngine.refused(RefusalReason.COPY_COMPLETED, "imageId"));
 
     Reply reply =
         rpc.postSigned(ApiFixture.ALICE_KEY, "CancelCopyImage", "RegionId=east&ImageId=m-1");

@@ -17,10 +17,10 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
@@ -226,7 +226,8 @@ final class SameWishTest {
     "m-1,west,'',key-1,KEY_WITHOUT_ENCRYPT",
     "m-runs,west,'','',IMAGE_BEING_COPIED"
   })
-  void theSameIsRefused(String imageId, String region, String encrypt, String keyId, Reason reason)
+  void theSameIsRefused(
+      String imageId, String region, String encrypt, String keyId, RefusalReason reason)
       throws Exception {
     for (Way way : Way.values()) {
       send(way, new Wish(imageId, region, encrypt, keyId));
@@ -284,7 +285,7 @@ final class SameWishTest {
                   .filter(open -> open.region().equals(FakeJournal.WEST))
                   .findFirst()
                   .orElseThrow();
-          assertThat(target.transfer()).isEqualTo(Transfer.COMPACT);
+          assertThat(target.transfer()).isEqualTo(TransferMode.COMPACT);
           assertThat(state.snapshot(target.snapshots().get(0)).flatMap(Snapshot::base))
               .contains(OLD_DISK);
         });

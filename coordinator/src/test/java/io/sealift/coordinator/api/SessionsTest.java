@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
@@ -150,7 +150,7 @@ final class SessionsTest extends WithApi {
         new ApiFixture(
             directory,
             ApiSettings.listeningOn("127.0.0.1", 0),
-            new RefusalLimit(2, new SimpleMeterRegistry()));
+            new AuthFailureLimiter(2, new SimpleMeterRegistry()));
 
     assertThat(signIn("ak-alice", "wrong-one").status()).isEqualTo(401);
     assertThat(signIn("ak-alice", "wrong-two").status()).isEqualTo(401);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.account.NonceClaim;
 import io.sealift.coordinator.api.ApiFixture.Reply;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.security.signature.AccessKey;
@@ -252,7 +252,7 @@ final class SignatureTest {
   @Test
   void onlyTheHolderOfASuspendedKeyLearnsThatItMustWait() throws Exception {
     String id = ApiFixture.DISABLED_KEY.id();
-    Suspended suspended = new Suspended.AccessKey(FakeJournal.ALICE, id);
+    SuspendedRight suspended = new SuspendedRight.AccessKey(FakeJournal.ALICE, id);
     api.cluster.put(suspended);
 
     assertThat(api.get(ApiFixture.DISABLED_KEY, "/v1/images").code()).isEqualTo("SUSPENDED");
@@ -350,7 +350,7 @@ final class SignatureTest {
   void aLookThatAnotherCoordinatorHasToldOfIsRefused() throws Exception {
     Map<String, String> headers = api.signed(ApiFixture.ALICE_KEY, "GET", "/v1/images", NO_BODY);
     String nonce = String.valueOf(headers.get("x-acs-signature-nonce"));
-    api.nonces.heard(
+    api.nonces.applyClaim(
         new NonceClaim(ApiFixture.ALICE_KEY.id(), nonce, api.now.plusSeconds(900), "c"), api.now);
 
     assertThat(api.sendRaw("GET", "/v1/images", NO_BODY, headers).status()).isEqualTo(401);

@@ -20,7 +20,8 @@ final class SiteProblemTest {
   private static JsonNode problemsAfter(int seconds, ApiFixture api) throws Exception {
     api.now = api.now.plusSeconds(seconds);
     for (RegionId region : List.of(EAST, WEST)) {
-      api.agents.heard(TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
+      api.agents.recordRegistration(
+          TestAgents.agent("a-" + region, region, 1, 1, api.now), api.now);
     }
     return api.get(ALICE_KEY, "/v1/problems").json().path("problems");
   }
@@ -29,7 +30,7 @@ final class SiteProblemTest {
   void aSiteIsBehindOnceAChangeIsOlderThanItsPropagation(@TempDir Path directory) throws Exception {
     try (ApiFixture api = new ApiFixture(directory)) {
       Instant changed = api.now;
-      api.agents.views().wants(EAST, "view-2", changed);
+      api.agents.views().setDesiredView(EAST, "view-2", changed);
       assertThat(problemsAfter(5, api)).isEmpty();
 
       JsonNode problems = problemsAfter(6, api);
@@ -39,7 +40,7 @@ final class SiteProblemTest {
       assertThat(behind.path("message").asText()).isEqualTo("east is behind");
       assertThat(behind.path("detail").asText()).contains("disabled keys", "not confirmed");
       assertThat(Instant.parse(behind.path("since").asText())).isEqualTo(changed);
-      api.agents.views().keeps(EAST, Optional.empty(), api.now);
+      api.agents.views().keepLastView(EAST, Optional.empty(), api.now);
       assertThat(problemsAfter(0, api)).isEmpty();
     }
   }

@@ -2,7 +2,7 @@ package io.sealift.coordinator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
@@ -247,7 +247,7 @@ final class StackRequestsTest {
         new ApiFixture(
             directory,
             ApiSettings.listeningOn("127.0.0.1", 0)
-                .withOldSignature(OldSignature.REFUSED)
+                .withOldSignature(LegacySignaturePolicy.REFUSED)
                 .withKmsRegion(Optional.empty()))) {
       RpcClient client = new RpcClient(strict);
 

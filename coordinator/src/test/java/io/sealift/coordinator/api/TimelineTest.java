@@ -21,7 +21,7 @@ import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StageTimes;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +65,7 @@ final class TimelineTest {
                 new TargetState.Waiting(NOW.plusSeconds(1)))));
     api.progress.accept(
         new SegmentSealed(
-            new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-one"), EAST),
+            new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-one"), EAST),
             new AttemptId("a-1"),
             new AgentId("east-1"),
             new SnapshotId("s-one"),

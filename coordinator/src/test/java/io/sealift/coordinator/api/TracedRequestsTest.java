@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.model.TraceParent;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ final class TracedRequestsTest {
         new ApiFixture(
             directory,
             ApiSettings.listeningOn("127.0.0.1", 0),
-            new RefusalLimit(3, new SimpleMeterRegistry()));
+            new AuthFailureLimiter(3, new SimpleMeterRegistry()));
     rpc = new RpcClient(api);
     GoodRequests.seed(api.cluster);
     api.engine.decides((account, command) -> FakeEngine.accepted("j-runs"));

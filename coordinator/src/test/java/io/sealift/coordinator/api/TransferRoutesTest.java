@@ -12,20 +12,20 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestDigests;
+import io.sealift.model.AccessRight;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswerBuilder;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.ticket.TicketVerifier;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
@@ -69,7 +69,7 @@ final class TransferRoutesTest extends WithApi {
 
   @Test
   void anImportIsAcceptedUploadedAndCompleted() throws Exception {
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     api.engine.decides(
         (account, command) -> {
           if (command instanceof Command.SubmitImport) {
@@ -77,7 +77,7 @@ final class TransferRoutesTest extends WithApi {
                 "j-up", account, JobKind.IMPORT, JobState.RUNNING, new TargetState.Preflight(NOW));
             return FakeEngine.accepted(
                 ImportAnswerBuilder.builder()
-                    .outcome(Open.of(ImportAnswer.Outcome.NEW_VERSION))
+                    .outcome(OpenEnum.of(ImportAnswer.Outcome.NEW_VERSION))
                     .name("new")
                     .jobId(Optional.of(new CopyJobId("j-up")))
                     .notices(List.of())
@@ -112,7 +112,8 @@ final class TransferRoutesTest extends WithApi {
     TransferTicket.Upload ticket = (TransferTicket.Upload) verified(disk.path("ticket").asText());
     assertThat(ticket.rights())
         .containsExactlyInAnyOrder(
-            Right.accessKey(ApiFixture.ALICE_KEY.id()), Right.image(new ImageId("m-up")));
+            AccessRight.accessKey(ApiFixture.ALICE_KEY.id()),
+            AccessRight.image(new ImageId("m-up")));
     assertThat(ticket.head().jobId()).isEqualTo(new CopyJobId("j-up"));
     assertThat(ticket.region()).isEqualTo(EAST);
     assertThat(ticket.base()).contains(new SnapshotId("s-old"));
@@ -137,7 +138,7 @@ final class TransferRoutesTest extends WithApi {
   void anAvailableImageIsDownloadedFromTheIdlestAgent() throws Exception {
     api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT);
     assertThat(api.post("/v1/images/m-one/download", "").status()).isEqualTo(503);
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     JsonNode offer = api.post("/v1/images/m-one/download", "").json();
     JsonNode disk = offer.path("disks").path(0);
     assertThat(disk.path("digest"))
@@ -150,7 +151,7 @@ final class TransferRoutesTest extends WithApi {
   @Test
   void aDownloadTicketRestsOnTheAccessKeyTheImageAndItsKeyHoweverItWasAskedFor() throws Exception {
     api.cluster.image("one", ALICE, ImageStatus.AVAILABLE, new KeyReference("key-9"));
-    api.agents.heard(FakeJournal.agent("east-1", EAST, 2), NOW);
+    api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     String token = api.post("/v1/tokens", "").json().path("token").asText();
 
     Reply signed = api.post("/v1/images/m-one/download", "");
@@ -165,9 +166,9 @@ final class TransferRoutesTest extends WithApi {
       String ticket = offer.json().path("disks").path(0).path("ticket").asText();
       assertThat(verified(ticket).rights())
           .containsExactlyInAnyOrder(
-              Right.accessKey(ApiFixture.ALICE_KEY.id()),
-              Right.image(new ImageId("m-one")),
-              Right.key(new KeyId("key-9")));
+              AccessRight.accessKey(ApiFixture.ALICE_KEY.id()),
+              AccessRight.image(new ImageId("m-one")),
+              AccessRight.key(new KeyId("key-9")));
     }
   }
 
@@ -183,7 +184,7 @@ final class TransferRoutesTest extends WithApi {
   }
 
   private TransferTicket verified(String text) throws Exception {
-    TicketVerifier verifier = new TicketVerifier(new SteadyClock());
+    TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
     verifier.trust(api.tickets.announcement(), Duration.ZERO);
     return verifier.verify(text);
   }

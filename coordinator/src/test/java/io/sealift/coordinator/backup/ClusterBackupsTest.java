@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterBackupsTest {
   private static final RegionId SOUTH = new RegionId("south");
   @TempDir private Path home;
-  private final RecoveryKey key = RecoveryKey.draw();
+  private final RecoveryKey key = RecoveryKey.generate();
   private final ClusterView view = new ClusterView();
   private final FakeBackupSource source = new FakeBackupSource();
   private final FakeBranch branch = new FakeBranch(SOUTH);
@@ -55,7 +55,7 @@ class ClusterBackupsTest {
   void aClusterThatHasRunForAMinute() throws Exception {
     put(Region.configured(SOUTH));
     view.read(branch::records).forEach(this::put);
-    RecoveryFile.of(key).write(new CoordinatorFiles(home));
+    PublicRecoveryKeyFile.of(key).write(new CoordinatorFiles(home));
     backups = open(Optional.empty());
     rounds(6);
   }
@@ -92,8 +92,8 @@ class ClusterBackupsTest {
 
   private void offlineFor(Duration time) throws InterruptedException {
     now = now.plus(time);
-    backups.round(
-        new ClusterBackups.Sites(
+    backups.runRound(
+        new ClusterBackups.SiteChannel(
             () -> true,
             region -> false,
             (to, message) -> {
@@ -257,8 +257,9 @@ class ClusterBackupsTest {
 
   @Test
   void aKeyRingThatIsEncryptedAgainGetsIntoTheNextBackup() throws Exception {
-    RecoveryKey next = RecoveryKey.draw();
-    new RecoveryFile(RecoveryKeys.of(key).replacing(key, next), next.headOffice(), Optional.empty())
+    RecoveryKey next = RecoveryKey.generate();
+    new PublicRecoveryKeyFile(
+            RecoveryKeys.of(key).replacing(key, next), next.headOffice(), Optional.empty())
         .write(new CoordinatorFiles(home));
     offlineFor(Duration.ofMinutes(1));
     offlineFor(Duration.ofMinutes(1));
@@ -360,7 +361,7 @@ class ClusterBackupsTest {
     rounds(1);
     assertAll(BackupState.OFF);
 
-    backups.changeRecovery(none -> RecoveryFile.of(key));
+    backups.changeRecovery(none -> PublicRecoveryKeyFile.of(key));
     assertThat(problems()).isEmpty();
   }
 

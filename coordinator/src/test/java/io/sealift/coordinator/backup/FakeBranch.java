@@ -28,7 +28,7 @@ public final class FakeBranch {
   final RegionId region;
   String ring = "kr-1";
   int changes;
-  BackupSigner signer = RecoveryKey.draw().headOffice();
+  BackupSigner signer = RecoveryKey.generate().headOffice();
   String bootId = "b".repeat(32);
   Optional<String> pin = Optional.empty();
   Optional<AgentMessage.HeldBackup> held = Optional.empty();
@@ -56,7 +56,7 @@ public final class FakeBranch {
 
   /** Reports, lets the coordinator do one round, and answers its messages. */
   public void round(ClusterBackups backups) throws IOException, InterruptedException {
-    backups.heard(
+    backups.onAgentMessage(
         new AgentMessage.BackupsChecked(
             agent,
             region,
@@ -68,14 +68,15 @@ public final class FakeBranch {
             file.size(),
             Optional.empty()));
     List<ViewMessage> sent = new ArrayList<>();
-    backups.round(
-        new ClusterBackups.Sites(() -> true, region::equals, (to, message) -> sent.add(message)));
+    backups.runRound(
+        new ClusterBackups.SiteChannel(
+            () -> true, region::equals, (to, message) -> sent.add(message)));
     for (ViewMessage message : sent) {
       if (message instanceof ViewMessage.BackupWanted wanted) {
         PublicRecoveryKey key = wanted.recoveryKeys().current();
         pin = Optional.of(key.fingerprint());
         var label = new SealedBackup.Label(Optional.of(region), ring, state(), Instant.EPOCH);
-        backups.heard(
+        backups.onAgentMessage(
             new AgentMessage.KeyRingSaved(
                 agent,
                 region,

@@ -11,7 +11,7 @@ import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.security.authority.CertificateAuthority;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class ClusterCertificatesTest {
 
   private List<X509Certificate> renewals(X509Certificate shown) throws InterruptedException {
     List<X509Certificate> sent = new ArrayList<>();
-    certificates.heard(
+    certificates.onAgentMessage(
         new AgentMessage.CertificateHeld(new AgentId("south-1"), SOUTH, Pem.of(List.of(shown))));
     certificates.renewAgents(
         own,
@@ -68,7 +68,7 @@ class ClusterCertificatesTest {
 
     X509Certificate renewed = renewals(old).get(0);
 
-    assertThat(Expiry.of(renewed)).isEqualTo(now.plus(YEAR));
+    assertThat(CertificateExpiry.of(renewed)).isEqualTo(now.plus(YEAR));
     assertThat(renewed.getPublicKey()).isEqualTo(old.getPublicKey());
     assertThat(TlsCertificate.hostsOf(renewed)).containsExactly("a-host");
   }

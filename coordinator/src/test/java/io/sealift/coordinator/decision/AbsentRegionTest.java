@@ -10,13 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.decision.version.Replicator;
-import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.ClockReading;
-import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -51,7 +51,7 @@ class AbsentRegionTest {
 
   private void lose(Image image) {
     new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
-        .lost(cluster.state.snapshot(image.snapshots().get(0)).orElseThrow());
+        .markLost(cluster.state.snapshot(image.snapshots().get(0)).orElseThrow());
   }
 
   @Test
@@ -59,14 +59,14 @@ class AbsentRegionTest {
     web.stop(WEST);
     web.imports(2);
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3);
-    assertThat(web.versions.behind(WEST)).as("before their release").isEqualTo(2);
+    assertThat(web.versions.versionsBehind(WEST)).as("before their release").isEqualTo(2);
 
     web.pass(Duration.ofDays(1).minusSeconds(63));
     assertThat(web.latest()).isEqualTo(1);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.latest()).isEqualTo(3);
-    assertThat(web.versions.behind(WEST)).isEqualTo(2);
+    assertThat(web.versions.versionsBehind(WEST)).isEqualTo(2);
     web.recover(WEST);
     assertThat(web.copiesTo(WEST)).containsExactly(1, 3, 2);
   }
@@ -187,7 +187,7 @@ class AbsentRegionTest {
     web.recover(WEST);
 
     assertThat(web.availableIn(WEST)).containsExactly(1, 2);
-    assertThat(cluster.target(copy.jobId(), WEST).hop().map(Hop::via)).contains(SOUTH);
+    assertThat(cluster.target(copy.jobId(), WEST).hop().map(SourceOverride::via)).contains(SOUTH);
   }
 
   @Test
@@ -197,7 +197,7 @@ class AbsentRegionTest {
     web.imports(6);
 
     web.recover(WEST);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.copiesTo(WEST)).containsExactly(1, 2, 7, 6);
     assertThat(web.availableIn(WEST)).isEqualTo(web.availableIn(NORTH)).containsExactly(6, 7);
@@ -229,7 +229,7 @@ class AbsentRegionTest {
     web.set(TestRule.to(SOUTH, WEST));
 
     assertThat(
-            KeptVersions.of(web.versions, web.versions.rule().orElseThrow())
+            RetainedVersions.of(web.versions, web.versions.rule().orElseThrow())
                 .regions(TestName.WEB.version(2)))
         .isEmpty();
     assertThat(web.availableIn(WEST)).containsExactly(3);

@@ -66,7 +66,7 @@ class ArchiveTest {
             .filter(work -> work.key().equals("job/acme/" + target.jobId()))
             .findFirst()
             .orElseThrow();
-    assertThat(archived.shown().target(target.id())).contains(target);
+    assertThat(archived.asState().target(target.id())).contains(target);
     assertThat(archived.images()).contains(cluster.image(target));
     assertThat(archived.digest())
         .isPresent()

@@ -18,8 +18,8 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ModifyImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.EcsCommands.CopyImageRequest;
 import io.sealift.coordinator.decision.EcsCommands.ServiceError;
@@ -92,7 +92,7 @@ class CatalogTest {
   }
 
   private static DeleteImage removal(RegionId region, String imageId) {
-    return new DeleteImage(Optional.of(region.value()), imageId, Retention.KEEP);
+    return new DeleteImage(Optional.of(region.value()), imageId, SnapshotRetention.KEEP);
   }
 
   private Image image(String id) {

@@ -18,7 +18,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ class ChangesTest {
     AttemptId attempt = cluster.attempt();
     ReportMessage late =
         new ReportMessage.SegmentSealed(
-            new TaskHead(new TaskId("t-gone"), 1, target.jobId(), target.region()),
+            new TaskHeader(new TaskId("t-gone"), 1, target.jobId(), target.region()),
             attempt,
             new AgentId("agent-2"),
             target.snapshots().get(0),
@@ -47,7 +47,7 @@ class ChangesTest {
     cluster.decider().report(changes, late, cluster.now);
     assertThat(cluster.state.work().pending(target.id())).hasSize(1);
 
-    changes.undo(Changes.Mark.START);
+    changes.undo(Changes.Savepoint.START);
 
     assertThat(cluster.state.work().pending(target.id()))
         .containsExactlyInAnyOrderElementsOf(pending);
@@ -61,7 +61,7 @@ class ChangesTest {
     Map<String, Entity> entities = new TreeMap<>(cluster.state.entities());
     var records = changes.records();
     var events = List.copyOf(changes.events());
-    Changes.Mark first = changes.mark();
+    Changes.Savepoint first = changes.savepoint();
     command(changes, "second", new Command.SubmitCopy(copy("t-2", image, to(WEST))));
     assertThat(changes.events()).hasSizeGreaterThan(events.size());
 

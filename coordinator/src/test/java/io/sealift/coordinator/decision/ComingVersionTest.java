@@ -76,7 +76,7 @@ class ComingVersionTest {
         .regions()
         .forEach(
             region ->
-                agents.heard(
+                agents.recordRegistration(
                     TestAgents.agent("a-" + region, region, 4, 4, cluster.now), cluster.now));
     ProgressAggregator progress = new ProgressAggregator();
     NameReader reader =

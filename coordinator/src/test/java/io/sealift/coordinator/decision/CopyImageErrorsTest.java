@@ -15,13 +15,13 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.decision.EcsCommands.CopyImageRequest;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AccountId;
@@ -280,7 +280,8 @@ class CopyImageErrorsTest {
         "The specified SnapshotId does not exist.");
   }
 
-  private static Policy policy(TagInheritance inheritance, long maxImageBytes, int maxImages) {
+  private static EnginePolicy policy(
+      TagInheritance inheritance, long maxImageBytes, int maxImages) {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     return TestPolicies.withCatalog(
         TestPolicies.defaults(regions),
@@ -363,7 +364,8 @@ class CopyImageErrorsTest {
         .isInstanceOf(TargetState.Cancelled.class);
     assertThat(image(copy.imageId().value())).isEmpty();
     assertThat(cluster.state.find(Snapshot.KIND + copy.snapshots().get(0))).isEmpty();
-    assertThat(cluster.state.find(Garbage.key(copy.snapshots().get(0)))).isPresent();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(copy.snapshots().get(0))))
+        .isPresent();
   }
 
   @Test

@@ -10,7 +10,7 @@ import com.sun.management.ThreadMXBean;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
@@ -239,7 +239,7 @@ class DecisionCostTest {
       cluster.done(
           ACME,
           new CatalogCommand.DeleteImage(
-              Optional.empty(), image.imageId().value(), Retention.KEEP));
+              Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP));
     }
   }
 

@@ -14,7 +14,7 @@ import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.decision.EcsCommands.CopyImageRequest;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -38,7 +38,7 @@ class DefaultEncryptionTest {
   private final Image source = cluster.image(0, 1);
   private int tokens;
 
-  private static Policy policy() {
+  private static EnginePolicy policy() {
     Set<RegionId> regions = Set.of(NORTH, SOUTH, WEST);
     return TestPolicies.withCatalog(
         TestPolicies.defaults(regions),

@@ -15,10 +15,10 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ImportComparison;
-import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.NameRecord;
@@ -145,10 +145,10 @@ class DigestTest {
                 .outcome())
         .isEqualTo(ImportAnswer.Outcome.CONTINUES);
     assertThat(
-            new OlderVersions(state)
+            new DeltaBaseSelector(state)
                 .ofImport(claim, 0, claimed, image -> image.version().nameId().equals(WEB)))
         .contains(web.image(1, NORTH).snapshots().get(0));
-    assertThat(Hubs.isComing(state, NORTH, secret.disks(state).toList())).isFalse();
+    assertThat(HubRouting.isComing(state, NORTH, secret.disks(state).toList())).isFalse();
     TargetCopy copy = web.copied("secret", TestImages.named(SOUTH, "web", empty()));
     assertThat(web.cluster.image(copy).version()).isEqualTo(WEB.version(4));
   }

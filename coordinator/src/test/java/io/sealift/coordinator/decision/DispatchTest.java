@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
-import io.sealift.coordinator.decision.batch.Policy;
-import io.sealift.coordinator.decision.message.Directives;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
@@ -200,7 +200,7 @@ class DispatchTest {
     cluster.listen(Duration.ofSeconds(13), SOUTH, 1, 0);
     assertThat(cluster.tasks).isEmpty();
 
-    cluster.listen(Policy.START_DEADLINE.plusSeconds(2), SOUTH, 1, 1);
+    cluster.listen(EnginePolicy.START_DEADLINE.plusSeconds(2), SOUTH, 1, 1);
 
     assertThat(cluster.all(TaskMessage.CopySegment.class).map(t -> t.head().taskId()))
         .contains(first.head().taskId());
@@ -300,13 +300,13 @@ class DispatchTest {
     cluster.pass(Duration.ofDays(2));
 
     assertThat(cluster.state.find("request/acme/t")).isEmpty();
-    assertThat(Directives.expired(cluster.last))
+    assertThat(JobDirectiveFactory.expired(cluster.last))
         .contains(new CopyJobId(outcome.subject().orElseThrow()));
   }
 
   @Test
   void manyOutcomesExpireInSeveralDecisionsWithoutAPause() {
-    for (int i = 0; i < Policy.EXPIRED_AT_ONCE + 5; i++) {
+    for (int i = 0; i < EnginePolicy.EXPIRED_AT_ONCE + 5; i++) {
       cluster.control(new CopyJobId("j-none"), Action.CANCEL);
     }
 

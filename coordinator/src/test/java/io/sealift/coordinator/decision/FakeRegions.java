@@ -10,10 +10,10 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
-import io.sealift.coordinator.decision.message.TaskMessages;
+import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTickets;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -45,12 +45,12 @@ import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotCommit;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
@@ -83,7 +83,7 @@ final class FakeRegions {
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   Duration clockError = Duration.ZERO;
   Changes last = new Changes(state, now);
-  final Policy policy;
+  final EnginePolicy policy;
   private final Map<String, TransferTicket> signed = new HashMap<>();
   private JobDecider decider;
   Consumer<ReportMessage> reports = this::report;
@@ -94,7 +94,7 @@ final class FakeRegions {
     this(TestPolicies.defaults(Set.of(NORTH, SOUTH, WEST)));
   }
 
-  FakeRegions(Policy policy) {
+  FakeRegions(EnginePolicy policy) {
     this.policy = policy;
     this.decider = new JobDecider(policy, this::next, TestSigner.SIGNER.verifier());
     claim();
@@ -109,14 +109,14 @@ final class FakeRegions {
   }
 
   /** Another coordinator decides from now on. It knows the journal, but no agent yet. */
-  void takeOver(Policy settings) {
+  void takeOver(EnginePolicy settings) {
     decider = new JobDecider(settings, this::next, TestSigner.SIGNER.verifier());
     claim();
   }
 
   private void claim() {
     Changes changes = new Changes(state, now);
-    decider.claimed(changes, now);
+    decider.ownershipClaimed(changes, now);
     journal.addAll(changes.records().entrySet());
   }
 
@@ -126,8 +126,8 @@ final class FakeRegions {
     last = changes;
     events.addAll(changes.events());
     changes.records().forEach((key, entity) -> journal.add(Map.entry(key, entity)));
-    var tickets = new TaskTickets(this::sign, now.plus(clockError), Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(state, tickets, TestSigner.SIGNER);
+    var tickets = new TaskTickets(this::sign, now.plus(clockError), EnginePolicy.TICKET_VALIDITY);
+    TaskMessageFactory writer = new TaskMessageFactory(state, tickets, TestSigner.SIGNER);
     changes.tasks().forEach(task -> writer.of(task).ifPresent(tasks::add));
   }
 
@@ -138,7 +138,7 @@ final class FakeRegions {
   }
 
   /** The older version that the task's ticket names for patches. */
-  Optional<TransferTicket.Older> pairOf(TaskMessage.CopySegment task) {
+  Optional<TransferTicket.PatchBase> pairOf(TaskMessage.CopySegment task) {
     return ((TransferTicket.Pull) Objects.requireNonNull(signed.get(task.pullTicket()))).older();
   }
 
@@ -166,7 +166,7 @@ final class FakeRegions {
   }
 
   void agent(RegionId region, String id, int slots, int freeSlots) {
-    decider.agent(TestAgents.agent(id, region, slots, freeSlots, now), now);
+    decider.agentRegistered(TestAgents.agent(id, region, slots, freeSlots, now), now);
     decided(new Changes(state, now));
   }
 
@@ -198,7 +198,7 @@ final class FakeRegions {
 
   void request(AccountId account, CopyRequest request) {
     Changes changes = new Changes(state, now);
-    var sent = new RefusedRequest.Sent(0, 7, empty());
+    var sent = new RefusedRequest.RecordPosition(0, 7, empty());
     decider.request(changes, account, request, sent, now.plus(clockError));
     decided(changes);
   }
@@ -275,7 +275,7 @@ final class FakeRegions {
         id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
   }
 
-  ReportMessage keyChanged(TaskHead head, KeyId key, AccountId owner, KeyState keyState) {
+  ReportMessage keyChanged(TaskHeader head, KeyId key, AccountId owner, KeyState keyState) {
     return new ReportMessage.KeyChanged(
         head,
         attempt(),
@@ -299,7 +299,7 @@ final class FakeRegions {
 
   /** Returns an agent's report of an upload that is in the middle of a segment. */
   ReportMessage uploading(TargetCopy target, long bytesDone) {
-    TaskHead head = new TaskHead(new TaskId("t-up"), 1, target.jobId(), target.region());
+    TaskHeader head = new TaskHeader(new TaskId("t-up"), 1, target.jobId(), target.region());
     var attempt = new ReportMessage.RunningAttempt(head, new AttemptId("a-up"), bytesDone);
     return new ReportMessage.AttemptsRunning(AGENT, target.region(), List.of(attempt));
   }
@@ -307,11 +307,12 @@ final class FakeRegions {
   void fail(TaskMessage task, FailureCode code) {
     report(
         new ReportMessage.AttemptFailed(
-            task.head(), attempt(), AGENT, code, new Quotation("because")));
+            task.head(), attempt(), AGENT, code, new UntrustedText("because")));
   }
 
   void upload(TargetCopy target, SnapshotId snapshot, int segment) {
-    TaskHead head = new TaskHead(new TaskId("t-up" + next()), 1, target.jobId(), target.region());
+    TaskHeader head =
+        new TaskHeader(new TaskId("t-up" + next()), 1, target.jobId(), target.region());
     report(
         new ReportMessage.SegmentSealed(
             head, attempt(), AGENT, snapshot, receipt(segment, attempt(), DATA_BYTES)));

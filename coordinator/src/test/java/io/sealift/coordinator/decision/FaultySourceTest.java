@@ -14,8 +14,8 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.ImportComparison;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -70,7 +70,7 @@ class FaultySourceTest {
   }
 
   private List<String> reports() {
-    return cluster.state.all(Mismatch.class, Mismatch.KIND).stream()
+    return cluster.state.all(DigestMismatch.class, DigestMismatch.KIND).stream()
         .map(report -> report.snapshotId() + " " + report.reporter().name())
         .toList();
   }
@@ -265,8 +265,8 @@ class FaultySourceTest {
   void aRuleAvoidsASourceOnlyForTheRegionThatHasReportedIt(String reporter, String source) {
     Image version = web.imported();
     web.set(TestRule.to(SOUTH));
-    var who = Mismatch.Reporter.ofRegion(ACME, new RegionId(reporter));
-    var report = new Mismatch(version.snapshots().get(0), who, cluster.now);
+    var who = DigestMismatch.Reporter.ofRegion(ACME, new RegionId(reporter));
+    var report = new DigestMismatch(version.snapshots().get(0), who, cluster.now);
     cluster.state.apply(report.key(), report);
 
     web.set(TestRule.to(SOUTH, WEST));

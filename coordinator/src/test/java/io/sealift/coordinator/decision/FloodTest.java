@@ -7,7 +7,7 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
@@ -19,7 +19,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.StoreInventory;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -34,7 +34,8 @@ class FloodTest {
     for (int i = 0; i < count; i++) {
       cluster
           .decider()
-          .agent(TestAgents.agent(names + i, SOUTH, slots, slots, cluster.now), cluster.now);
+          .agentRegistered(
+              TestAgents.agent(names + i, SOUTH, slots, slots, cluster.now), cluster.now);
     }
   }
 
@@ -60,7 +61,7 @@ class FloodTest {
       cluster.report(new StoreInventory(REAL, SOUTH, invented));
     }
 
-    assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
+    assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
         .hasSize(StoreInventory.MAX_SNAPSHOTS);
   }
 
@@ -79,7 +80,7 @@ class FloodTest {
               Optional.empty(),
               Optional.empty(),
               0);
-      TaskHead own = new TaskHead(new TaskId("t-own"), 1, new CopyJobId("j-own"), SOUTH);
+      TaskHeader own = new TaskHeader(new TaskId("t-own"), 1, new CopyJobId("j-own"), SOUTH);
       cluster.report(new ReportMessage.KeyChanged(own, cluster.attempt(), REAL, invented));
     }
 

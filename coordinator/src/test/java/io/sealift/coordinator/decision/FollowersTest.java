@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
@@ -42,7 +42,7 @@ class FollowersTest {
   }
 
   private List<String> hosts() {
-    return Follower.of(web.cluster.state, ACME, TestName.WEB).stream()
+    return FollowingHost.of(web.cluster.state, ACME, TestName.WEB).stream()
         .map(it -> it.report().host() + ": " + it.report().error().orElseThrow())
         .toList();
   }

@@ -17,10 +17,10 @@ import io.sealift.model.TaskId;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +37,9 @@ class ForeignReportTest {
     cluster.agents(SOUTH, 4, 4);
   }
 
-  private static TaskHead asOfTheWest(TaskMessage task) {
-    TaskHead head = task.head();
-    return new TaskHead(head.taskId(), head.dispatch(), head.jobId(), WEST);
+  private static TaskHeader asOfTheWest(TaskMessage task) {
+    TaskHeader head = task.head();
+    return new TaskHeader(head.taskId(), head.dispatch(), head.jobId(), WEST);
   }
 
   private TaskMessage preparation() {
@@ -62,7 +62,7 @@ class ForeignReportTest {
             cluster.attempt(),
             INTRUDER,
             FailureCode.INTERNAL,
-            new Quotation("because")));
+            new UntrustedText("because")));
 
     assertThat(cluster.last.fencedResults()).isEqualTo(1);
     assertThat(journaled(task)).isEqualTo(before);
@@ -97,7 +97,7 @@ class ForeignReportTest {
 
     cluster.report(
         new ReportMessage.SnapshotsVerified(
-            new TaskHead(new TaskId("t-own"), 1, task.head().jobId(), WEST),
+            new TaskHeader(new TaskId("t-own"), 1, task.head().jobId(), WEST),
             cluster.attempt(),
             INTRUDER,
             1,
@@ -114,7 +114,7 @@ class ForeignReportTest {
 
     cluster.report(
         new ReportMessage.KeyChanged(
-            new TaskHead(new TaskId("t-own"), 1, new CopyJobId("j-own"), WEST),
+            new TaskHeader(new TaskId("t-own"), 1, new CopyJobId("j-own"), WEST),
             cluster.attempt(),
             INTRUDER,
             new KeyDescription(

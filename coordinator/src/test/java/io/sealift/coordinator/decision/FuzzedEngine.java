@@ -21,12 +21,12 @@ import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CatalogText;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ public final class FuzzedEngine {
               report.attempt(),
               report.agentId(),
               FailureCode.SOURCE_CORRUPT,
-              new Quotation("no")));
+              new UntrustedText("no")));
       if (report instanceof ReportMessage.SegmentSealed) {
         var running = new ReportMessage.RunningAttempt(report.head(), report.attempt(), 1);
         reports.add(
@@ -151,9 +151,9 @@ public final class FuzzedEngine {
     LiveAgents agents = new LiveAgents();
     Changes changes = new Changes(cluster.state, cluster.now);
     if (message instanceof AgentMessage.AgentRegistered agent) {
-      agents.heard(agent, cluster.now);
+      agents.recordRegistration(agent, cluster.now);
       if (cluster.decider().acceptsStore(changes, agent, cluster.now)) {
-        cluster.decider().agent(agent, cluster.now);
+        cluster.decider().agentRegistered(agent, cluster.now);
       }
     } else if (message instanceof AgentMessage.StoreOffered offer) {
       cluster.decider().storeOffered(changes, offer, cluster.now);
@@ -162,8 +162,8 @@ public final class FuzzedEngine {
     } else if (message instanceof AgentMessage.LinksProbed links) {
       cluster.decider().roster().probed(links);
     }
-    agents.links().heard(message);
-    agents.views().heard(message, cluster.now);
+    agents.links().onAgentMessage(message);
+    agents.views().onAgentMessage(message, cluster.now);
     cluster.journal.addAll(changes.records().entrySet());
     goOn(cluster, agents, new ProgressAggregator());
     return message;
@@ -194,7 +194,7 @@ public final class FuzzedEngine {
     progress.sweep(cluster.state, cluster.now);
     RegionReader regions = new RegionReader(agents, progress);
     assertThat(FuzzedProblems.of(cluster.state, regions, cluster.policy.catalog(), cluster.now))
-        .allMatch(problem -> ForeignText.isPrintable(problem.toString()))
+        .allMatch(problem -> TextSanitizer.isPrintable(problem.toString()))
         .allMatch(problem -> problem.message().length() <= Problem.MAX_MESSAGE);
     cluster.pass(Duration.ofHours(1));
     for (Map.Entry<String, Optional<Entity>> record : cluster.journal) {

@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.HoldRules;
-import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.rules.ReadSourceSelector;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.RefusedException;
@@ -49,7 +49,7 @@ class HoldsTest {
     return new CatalogCommand.DeleteImage(
         Optional.empty(),
         image.imageId().value(),
-        CatalogCommand.Retention.DELETE,
+        CatalogCommand.SnapshotRetention.DELETE,
         Optional.of(force));
   }
 
@@ -91,7 +91,7 @@ class HoldsTest {
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
 
     web.run(detach);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(2);
   }
@@ -118,9 +118,9 @@ class HoldsTest {
 
     Image failed = web.image(1, SOUTH);
     assertThat(failed).isEqualTo(copy.withStatus(ImageStatus.CREATE_FAILED));
-    assertThat(ReadSource.of(cluster.state, failed, source -> false)).isEqualTo(first);
+    assertThat(ReadSourceSelector.of(cluster.state, failed, source -> false)).isEqualTo(first);
     web.run(detach);
-    assertThatThrownBy(() -> ReadSource.of(cluster.state, failed, source -> false))
+    assertThatThrownBy(() -> ReadSourceSelector.of(cluster.state, failed, source -> false))
         .isInstanceOf(RefusedException.class);
     assertThat(web.refusal(add(failed, "/vm2"))).contains("not available");
   }
@@ -131,7 +131,7 @@ class HoldsTest {
     hold(copy);
     web.run(new Command.ControlJob(copy.jobId(), Optional.empty(), Command.Action.CANCEL));
     cluster.state.apply(
-        copy.key(), web.image(1, SOUTH).withVersion(new NameId(ACME, "other").version(1)));
+        copy.key(), web.image(1, SOUTH).withVersion(new ImageNameId(ACME, "other").version(1)));
 
     assertThat(cluster.refusal(ACME, delete(first, false))).contains(HELD);
   }

@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.rules.Hubs;
-import io.sealift.coordinator.rules.ReadSource;
+import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.rules.ReadSourceSelector;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.RegionSettings;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -66,7 +66,7 @@ class HubTest {
     CopyJobId job = copy(to(WEST), to(SOUTH));
     assertThat(web.waitingReason(cluster.target(job, WEST))).isEqualTo("waits for hub " + SOUTH);
     assertThat(cluster.state.queue().contains(new TargetId(job, WEST))).isFalse();
-    assertThat(Hubs.route(cluster.state, image.disks(cluster.state).toList(), WEST))
+    assertThat(HubRouting.route(cluster.state, image.disks(cluster.state).toList(), WEST))
         .containsExactly(NORTH, SOUTH, WEST);
 
     web.recover(SOUTH);
@@ -120,7 +120,8 @@ class HubTest {
 
     assertThat(web.refusal(delete)).contains(job.value());
     assertThat(
-            ReadSource.of(cluster.state, cluster.image(cluster.target(job, WEST)), any -> false)
+            ReadSourceSelector.of(
+                    cluster.state, cluster.image(cluster.target(job, WEST)), any -> false)
                 .region())
         .isEqualTo(SOUTH);
     web.recover(WEST);
@@ -164,9 +165,10 @@ class HubTest {
         new KeyRingRecord.Problem(KeyRingCondition.MISSING, new AgentId("agent-1"), "no ring");
     var ring =
         new KeyRingRecord(
-            SOUTH, Optional.empty(), Optional.empty(), Optional.of(problem), StoreKeys.NONE);
+            SOUTH, Optional.empty(), Optional.empty(), Optional.of(problem), MissingStoreKeys.NONE);
     cluster.state.apply(ring.key(), ring);
 
-    assertThat(Hubs.copyIn(cluster.state, SOUTH, image.disks(cluster.state).toList())).isEmpty();
+    assertThat(HubRouting.copyIn(cluster.state, SOUTH, image.disks(cluster.state).toList()))
+        .isEmpty();
   }
 }

@@ -23,9 +23,9 @@ import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ class ImportAnswerTest {
     CommandOutcome outcome = web.cluster.command(ACME, command);
     assertThat(outcome.importAnswer().map(ImportAnswer::outcome))
         .as("%s", outcome)
-        .contains(Open.of(expected));
+        .contains(OpenEnum.of(expected));
     return outcome.importAnswer().orElseThrow();
   }
 
@@ -86,7 +86,7 @@ class ImportAnswerTest {
   void aLackOfSpaceRefusesOnlyAnImportThatNeedsANewJob() {
     web.imported(ACME, request("a"));
     web.uploaded(ACME, request("b"));
-    Optional<Refusal> noRoom = Optional.of(Refusal.of(Reason.NO_SPACE, "cluster", "full"));
+    Optional<Refusal> noRoom = Optional.of(Refusal.of(RefusalReason.NO_SPACE, "cluster", "full"));
     Function<ImportRequest, Command> whileFull =
         request -> new Command.SubmitImport(request, empty(), noRoom);
 

@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
@@ -86,7 +86,7 @@ class ImportedFromTest {
         new Command.SubmitCopy(
             web.copy(shared.imageId().value(), TestImages.named(NORTH, "own", empty()))));
 
-    VersionId copy = new NameId(BOLD, "own").version(1);
+    VersionId copy = new ImageNameId(BOLD, "own").version(1);
     assertThat(web.cluster.state.names().images(copy)).hasSize(1);
     assertThat(Version.of(web.cluster.state, copy).importedFrom()).isEmpty();
   }

@@ -11,12 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.Kept;
+import io.sealift.coordinator.command.StackCommand.KeptImages;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -84,7 +84,7 @@ class IndexOrderTest {
     stack("early", Optional.of(10));
     cluster.control(stack("cancelled", Optional.empty()).jobId(), Command.Action.CANCEL);
     String deleted = stack("deleted", Optional.of(10)).stackId();
-    cluster.done(ACME, new DeleteStack(NORTH.value(), deleted, Kept.ALL));
+    cluster.done(ACME, new DeleteStack(NORTH.value(), deleted, KeptImages.ALL));
 
     for (ClusterState state : states()) {
       assertThat(state.stacks().dueBefore(Instant.MAX))
@@ -102,7 +102,7 @@ class IndexOrderTest {
   @Test
   void skippedStacksDoNotUseUpTheLimitOfATurn() {
     List<String> skipped = new ArrayList<>();
-    for (int i = 0; i < Policy.STACKS_AT_ONCE; i++) {
+    for (int i = 0; i < EnginePolicy.STACKS_AT_ONCE; i++) {
       skipped.add(stack("skipped-" + i, Optional.of(10)).key());
     }
     Stack last = stack("last", Optional.of(20));

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetState;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
@@ -21,8 +21,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -97,7 +97,8 @@ class InterruptedTargetsTest {
     Image copy = copiedAfterBackup(tasks);
     cluster.drawn += jump;
     SnapshotId kept = copy.snapshots().get(1 - disk);
-    cluster.done(ACME, new DeleteImage(Optional.empty(), copy.imageId().value(), Retention.KEEP));
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), copy.imageId().value(), SnapshotRetention.KEEP));
     cluster.done(ACME, new DeleteSnapshot(copy.snapshots().get(disk).value()));
     stores.work();
 
@@ -157,7 +158,7 @@ class InterruptedTargetsTest {
         new ManifestProblem(
             disk,
             FailureCode.KEY_DISABLED,
-            new Quotation("the key is disabled"),
+            new UntrustedText("the key is disabled"),
             Optional.of(key),
             Optional.empty()));
 
@@ -167,7 +168,7 @@ class InterruptedTargetsTest {
     stores.work();
 
     assertThat(
-            Unusable.of(cluster.state, cluster.image(cluster.target(job, SOUTH)))
+            UnusableReason.of(cluster.state, cluster.image(cluster.target(job, SOUTH)))
                 .orElseThrow()
                 .reason())
         .contains("until its key is usable again");

@@ -7,7 +7,7 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.rules.JoinedKeys;
+import io.sealift.coordinator.rules.JoinedMachineKeys;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.JoinTokens;
@@ -39,7 +39,7 @@ class JoinedKeysTest {
             token,
             "machine",
             Optional.of(
-                new JoinTokenCommand.WantedLogin(
+                new JoinTokenCommand.RequestedLogin(
                     new AccountCommand.NewKey(key, "sealed"), Optional.of(earlier)))));
   }
 
@@ -70,7 +70,7 @@ class JoinedKeysTest {
     join("second", "ak-root");
 
     assertThat(enabled()).containsExactly("first", "second");
-    assertThat(owner().accessKey("first").orElseThrow().scope().map(AccessScope::words))
+    assertThat(owner().accessKey("first").orElseThrow().scope().map(AccessScope::describe))
         .contains("pull in " + SOUTH);
   }
 
@@ -127,7 +127,7 @@ class JoinedKeysTest {
 
   @Test
   void afterARestoreTheDefaultGivesNoMoreThanTheSiteHas() {
-    JoinedKeys keys = new JoinedKeys(web.cluster.state, SOUTH);
+    JoinedMachineKeys keys = new JoinedMachineKeys(web.cluster.state, SOUTH);
     AccountId caller = new AccountId("another");
     replace();
     assertThat(keys.defaultAccount(caller)).isEmpty();
@@ -140,7 +140,7 @@ class JoinedKeysTest {
 
   @Test
   void theLastChoiceIsTheDefaultAlsoAfterAReplacement() {
-    JoinedKeys keys = new JoinedKeys(web.cluster.state, SOUTH);
+    JoinedMachineKeys keys = new JoinedMachineKeys(web.cluster.state, SOUTH);
     AccountId caller = new AccountId("another");
     assertThat(keys.defaultAccount(caller)).contains(caller);
     token("first", Optional.of(OWNER));
@@ -204,7 +204,9 @@ class JoinedKeysTest {
       }
     }
 
-    assertThat(new JoinedKeys(web.cluster.state, SOUTH).defaultAccount(new AccountId("another")))
+    assertThat(
+            new JoinedMachineKeys(web.cluster.state, SOUTH)
+                .defaultAccount(new AccountId("another")))
         .contains(Account.FIRST_ADMINISTRATOR);
     assertThat(use("first", "again", "")).contains("unknown");
   }

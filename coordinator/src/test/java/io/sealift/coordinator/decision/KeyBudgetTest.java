@@ -40,7 +40,7 @@ class KeyBudgetTest {
 
   private Command alias(String name) {
     return new CatalogCommand.PutAlias(
-        "north-1", name, key.value(), CatalogCommand.Existing.REFUSED);
+        "north-1", name, key.value(), CatalogCommand.ExistingAlias.REFUSED);
   }
 
   @Test

@@ -18,7 +18,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.time.Duration;
@@ -34,7 +34,7 @@ class KeyReportTest {
 
   private static ReportMessage.KeyChanged told(
       FakeRegions cluster, KeyDescription key, KeyState state, int version) {
-    TaskHead own = new TaskHead(new TaskId("t-own"), 1, new CopyJobId("j-own"), SOUTH);
+    TaskHeader own = new TaskHeader(new TaskId("t-own"), 1, new CopyJobId("j-own"), SOUTH);
     List<Instant> madeAt = Collections.nCopies(version - 1, cluster.now);
     return new ReportMessage.KeyChanged(
         own,

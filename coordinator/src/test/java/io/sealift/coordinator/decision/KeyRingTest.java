@@ -42,11 +42,11 @@ import io.sealift.protocol.message.KeyRingFindings.MissingKey;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import java.time.Duration;
 import java.util.Collections;
@@ -147,7 +147,7 @@ class KeyRingTest {
             NORTH,
             known().givenUpAt(),
             Optional.empty(),
-            Optional.of(new Quotation("no ring")),
+            Optional.of(new UntrustedText("no ring")),
             true,
             Optional.empty(),
             false));

@@ -13,13 +13,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -148,7 +148,8 @@ class LifecycleTest {
       cluster.perform(late);
       assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Cancelled.class);
       cluster.work();
-      assertThat(cluster.state.all(Garbage.class, Garbage.KIND)).isEmpty();
+      assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
+          .isEmpty();
       assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
     }
   }
@@ -198,7 +199,7 @@ class LifecycleTest {
     cluster.done(
         ACME,
         new DeleteImage(
-            Optional.empty(), target.imageId().orElseThrow().value(), Retention.DELETE));
+            Optional.empty(), target.imageId().orElseThrow().value(), SnapshotRetention.DELETE));
 
     assertThat(
             cluster.refusal(
@@ -238,7 +239,7 @@ class LifecycleTest {
         new DeleteImage(
             Optional.empty(),
             cluster.target(job, WEST).imageId().orElseThrow().value(),
-            Retention.DELETE));
+            SnapshotRetention.DELETE));
 
     cluster.refusal(ACME, new Command.ControlJob(job, Optional.empty(), Action.RETRY));
 
@@ -255,7 +256,8 @@ class LifecycleTest {
             .find(Image.class, Image.KIND + cluster.job(target.jobId()).sourceImage().orElseThrow())
             .orElseThrow();
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), source.imageId().value(), Retention.DELETE));
+        ACME,
+        new DeleteImage(Optional.empty(), source.imageId().value(), SnapshotRetention.DELETE));
 
     assertThat(
             cluster.refusal(
@@ -366,17 +368,21 @@ class LifecycleTest {
 
     assertThat(
             cluster.refusal(
-                ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP)))
+                ACME,
+                new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP)))
         .contains("is still being copied");
     assertThat(cluster.refusal(ACME, new DeleteSnapshot(snapshot.value()))).contains("uses it");
     assertThat(
             cluster.refusal(
                 ACME,
                 new DeleteImage(
-                    Optional.empty(), target.imageId().orElseThrow().value(), Retention.DELETE)))
+                    Optional.empty(),
+                    target.imageId().orElseThrow().value(),
+                    SnapshotRetention.DELETE)))
         .contains("still being copied");
     cluster.work();
-    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP));
     cluster.done(ACME, new DeleteSnapshot(snapshot.value()));
   }
 }

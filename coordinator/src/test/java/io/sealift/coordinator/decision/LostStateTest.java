@@ -19,7 +19,7 @@ import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RestoreJson;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
@@ -260,7 +260,7 @@ class LostStateTest {
             new SiteImage(
                 image,
                 List.of(),
-                new Open<>("RELEASED"),
+                new OpenEnum<>("RELEASED"),
                 true,
                 Optional.empty(),
                 List.of(),

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TestDigests;
@@ -75,7 +75,7 @@ final class LostVersionTest {
     assertThat(web.refusal(submitImport(file("c", Optional.of(1))))).contains("equals no version");
 
     Image filled = web.imported(ACME, file("a", Optional.of(1)));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.versions.images(first.version())).hasSize(2).allMatch(web.versions::isUsable);
     assertThat(web.latest()).isEqualTo(2);

@@ -6,7 +6,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -54,14 +54,14 @@ public final class MemoryEngine {
   private int followed;
   private volatile Duration lag = Duration.ZERO;
 
-  public MemoryEngine(Policy policy) {
+  public MemoryEngine(EnginePolicy policy) {
     cluster = new FakeRegions(policy);
     cluster.ids = new RandomIdSource();
     regions = new TestName(cluster);
   }
 
   /** Restarts with these settings. The follower gets the whole journal, and each later record. */
-  public synchronized void restart(Policy policy, BiConsumer<String, Optional<Entity>> next) {
+  public synchronized void restart(EnginePolicy policy, BiConsumer<String, Optional<Entity>> next) {
     cluster.takeOver(policy);
     follower = next;
     followed = 0;

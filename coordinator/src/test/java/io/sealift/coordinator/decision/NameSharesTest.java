@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.index.ImageIndex;
@@ -89,7 +89,7 @@ class NameSharesTest {
     share("web");
     replicate(2);
     web.imported();
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(seenIn(NORTH)).containsExactly(2, 3);
     assertThat(seenIn(SOUTH)).containsExactly(2, 3);
@@ -101,11 +101,11 @@ class NameSharesTest {
     share(version);
     replicate(1);
     web.imported();
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
     assertThat(seenIn(SOUTH)).containsExactly(2);
 
     web.run(unshare("web:2"));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
     assertThat(web.availableIn(SOUTH)).containsExactly(3);
   }
 
@@ -116,11 +116,11 @@ class NameSharesTest {
     CopyRequest copy = web.copy("acme/web:1", TestImages.named(NORTH, "old", empty()));
     CopyJobId job = cluster.accepted(BOLD, new Command.SubmitCopy(copy));
     replicate(1);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2);
 
     cluster.done(BOLD, new Command.ControlJob(job, empty(), Command.Action.PAUSE));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(NORTH)).containsExactly(2);
   }

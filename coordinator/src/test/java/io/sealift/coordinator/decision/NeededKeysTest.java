@@ -11,17 +11,17 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyRingCondition;
@@ -31,11 +31,11 @@ import io.sealift.protocol.message.KeyRingFindings;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ class NeededKeysTest {
           new ManifestProblem(
               id,
               FailureCode.KEY_NOT_FOUND,
-              new Quotation("no key"),
+              new UntrustedText("no key"),
               Optional.of(named),
               Optional.of(version)));
     }
@@ -199,7 +199,11 @@ class NeededKeysTest {
     changes.put(new UnknownStore(NORTH));
     changes.put(
         new KeyRingRecord(
-            NORTH, Optional.empty(), Optional.empty(), Optional.of(missing), StoreKeys.NONE));
+            NORTH,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(missing),
+            MissingStoreKeys.NONE));
     accept(Effect.ADD);
     ringHas(List.of());
 
@@ -272,7 +276,7 @@ class NeededKeysTest {
     new Changes(cluster.state, cluster.now).remove(removed.key());
     stores.keys.add(removed.description());
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
-    Map<Right, Changes.RightStatus> told = new HashMap<>();
+    Map<AccessRight, Changes.RightStatus> told = new HashMap<>();
 
     for (ReportMessage report : stores.reports(cluster.take(TaskMessage.ReadManifests.class))) {
       cluster.report(report);
@@ -280,7 +284,7 @@ class NeededKeysTest {
     }
 
     assertThat(told)
-        .containsEntry(Right.key(key), Changes.RightStatus.RESTORED)
-        .containsEntry(Right.image(newer.imageId()), Changes.RightStatus.RESTORED);
+        .containsEntry(AccessRight.key(key), Changes.RightStatus.RESTORED)
+        .containsEntry(AccessRight.image(newer.imageId()), Changes.RightStatus.RESTORED);
   }
 }

@@ -7,7 +7,7 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.rules.OlderVersions;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -191,7 +191,7 @@ final class OlderVersionsTest {
   private Optional<SnapshotId> baseOf(ImportRequest request) {
     TargetCopy target = cluster.creatingImport(ACME, request);
     Snapshot disk = cluster.state.snapshot(target.snapshots().get(0)).orElseThrow();
-    return new OlderVersions(cluster.state).ofImport(target, 0, disk, image -> true);
+    return new DeltaBaseSelector(cluster.state).ofImport(target, 0, disk, image -> true);
   }
 
   @Test
@@ -203,7 +203,7 @@ final class OlderVersionsTest {
     TargetCopy target = cluster.creatingImport(ACME, importOnto(named.imageId().value()));
 
     Snapshot disk = cluster.state.snapshot(target.snapshots().get(0)).orElseThrow();
-    assertThat(new OlderVersions(cluster.state).ofImport(target, 0, disk, image -> true))
+    assertThat(new DeltaBaseSelector(cluster.state).ofImport(target, 0, disk, image -> true))
         .isEqualTo(Optional.of(named.snapshots().get(0)));
     ImportRequest unknown = importOnto("m-nowhere");
     assertThat(cluster.refusal(ACME, submitImport(unknown)))

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
@@ -23,7 +23,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -202,7 +202,8 @@ class OutageTest {
 
     outage(FailureCode.STALLED, Duration.ofMinutes(1));
     assertThat(cluster.target(job, NORTH).state()).isInstanceOf(TargetState.CreateFailed.class);
-    assertThat(cluster.target(job, NORTH).failedAttempts()).isEqualTo(Policy.ATTEMPTS_PER_TASK);
+    assertThat(cluster.target(job, NORTH).failedAttempts())
+        .isEqualTo(EnginePolicy.ATTEMPTS_PER_TASK);
   }
 
   @Test
@@ -236,7 +237,8 @@ class OutageTest {
 
   private Optional<FailureCode> shownReason(TargetCopy target, ProgressAggregator progress) {
     LiveAgents agents = new LiveAgents();
-    agents.heard(TestAgents.agent("one", target.region(), 2, 2, cluster.now), cluster.now);
+    agents.recordRegistration(
+        TestAgents.agent("one", target.region(), 2, 2, cluster.now), cluster.now);
     return new JobReader(progress, agents, Duration.ZERO)
         .job(cluster.state, ACME, target.jobId(), cluster.now)
         .flatMap(job -> job.targets().get(0).waitingReason())
@@ -282,7 +284,7 @@ class OutageTest {
     assertThat(shownReason(upload, progress)).contains(FailureCode.NO_DATA);
 
     AttemptId attempt = cluster.attempt();
-    TaskHead head = new TaskHead(new TaskId("t-1"), 1, upload.jobId(), upload.region());
+    TaskHeader head = new TaskHeader(new TaskId("t-1"), 1, upload.jobId(), upload.region());
     progress.accept(
         new ReportMessage.SegmentSealed(
             head,

@@ -11,7 +11,7 @@ import io.sealift.coordinator.state.TestRegions;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.ticket.TransferTicket;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -33,8 +33,8 @@ final class PatchTasksTest {
     return web.image(1, region).snapshots().get(0);
   }
 
-  private TransferTicket.Older pair(RegionId site, RegionId source) {
-    return new TransferTicket.Older(firstVersionIn(site), Optional.of(firstVersionIn(source)));
+  private TransferTicket.PatchBase pair(RegionId site, RegionId source) {
+    return new TransferTicket.PatchBase(firstVersionIn(site), Optional.of(firstVersionIn(source)));
   }
 
   /**
@@ -53,7 +53,7 @@ final class PatchTasksTest {
 
     TaskMessage.CopySegment task = firstSegment();
 
-    assertThat(task.transfer()).isEqualTo(Transfer.COMPACT);
+    assertThat(task.transfer()).isEqualTo(TransferMode.COMPACT);
     assertThat(task.patch()).contains(new TaskMessage.Patch(true, false));
     assertThat(cluster.pairOf(task)).contains(pair(SOUTH, NORTH));
   }
@@ -68,7 +68,7 @@ final class PatchTasksTest {
 
     TaskMessage.CopySegment task = firstSegment();
 
-    assertThat(task.transfer()).isEqualTo(Transfer.AUTO);
+    assertThat(task.transfer()).isEqualTo(TransferMode.AUTO);
     assertThat(cluster.pairOf(task)).contains(pair(SOUTH, NORTH));
   }
 
@@ -79,12 +79,12 @@ final class PatchTasksTest {
     TaskMessage.CopySegment task = firstSegment();
 
     assertThat(task.snapshot().compressed()).isFalse();
-    assertThat(task.transfer()).isEqualTo(Transfer.AUTO);
+    assertThat(task.transfer()).isEqualTo(TransferMode.AUTO);
   }
 
   @ParameterizedTest
   @CsvSource({"plain, PLAIN, true", "full, FULL, false"})
-  void aRuleCanRefusePatches(String mode, Transfer transfer, boolean usesEqualBlocks) {
+  void aRuleCanRefusePatches(String mode, TransferMode transfer, boolean usesEqualBlocks) {
     replicate(TestRule.to(SOUTH).transfer(mode), empty());
 
     TaskMessage.CopySegment task = firstSegment();

@@ -9,10 +9,10 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -76,7 +76,8 @@ class QuotaTest {
                         "reason",
                         "account acme has a quota of 8.2 KiB in region north-1, uses 8.2 KiB, and"
                             + " needs 4.1 KiB more"));
-    assertThat(cluster.state.find(Garbage.key(second.snapshots().get(0)))).isPresent();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(second.snapshots().get(0))))
+        .isPresent();
     assertThat(cluster.again(first).state().isEnd()).isFalse();
     assertThat(used(NORTH)).isEqualTo(SEGMENT);
   }
@@ -124,7 +125,7 @@ class QuotaTest {
     assertThat(web.copiesTo(SOUTH)).isEmpty();
 
     web.cluster.done(ROOT, new Command.SetQuota(ACME, SOUTH, Optional.empty()));
-    web.cluster.pass(Replicator.PAUSE);
+    web.cluster.pass(ReplicationReconciler.PAUSE);
     web.work();
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
     assertThat(web.cluster.events)

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.Decision;
-import io.sealift.coordinator.decision.message.Directives;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RateLimit;
 import io.sealift.coordinator.state.TargetCopy;
@@ -34,7 +34,8 @@ class RateLimitTest {
   private final FakeRegions cluster = new FakeRegions();
 
   private Optional<Long> share(TargetCopy target) {
-    return Directives.of(cluster.state, target.jobId(), cluster.decider().roster(), cluster.now)
+    return JobDirectiveFactory.of(
+            cluster.state, target.jobId(), cluster.decider().roster(), cluster.now)
         .map(directives -> directives.targets().get(SOUTH))
         .flatMap(TargetDirective::maxBytesPerSecond);
   }
@@ -61,7 +62,7 @@ class RateLimitTest {
   private List<CopyJobId> directedFromNow() {
     List<CopyJobId> all = new ArrayList<>();
     while (!cluster.last.directedJobs().isEmpty()) {
-      assertThat(cluster.last.directedJobs()).hasSizeLessThanOrEqualTo(RateShares.AT_ONCE);
+      assertThat(cluster.last.directedJobs()).hasSizeLessThanOrEqualTo(RateLimitRebalancer.AT_ONCE);
       all.addAll(cluster.last.directedJobs());
       cluster.pass(Duration.ZERO);
     }
@@ -81,7 +82,7 @@ class RateLimitTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, RateShares.AT_ONCE, 2 * RateShares.AT_ONCE + 1})
+  @ValueSource(ints = {1, RateLimitRebalancer.AT_ONCE, 2 * RateLimitRebalancer.AT_ONCE + 1})
   void aNewAgentChangesEachShareOnceInLimitedSteps(int copies) {
     List<CopyJobId> jobs = limitedCopies(copies);
 
@@ -94,7 +95,7 @@ class RateLimitTest {
 
   @Test
   void sharesThatWereSentBeforeAnotherAgentCameAreSentAgain() {
-    List<CopyJobId> jobs = limitedCopies(RateShares.AT_ONCE + 1);
+    List<CopyJobId> jobs = limitedCopies(RateLimitRebalancer.AT_ONCE + 1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
 
     cluster.agent(SOUTH, "agent-3", 4, 0);
@@ -121,7 +122,9 @@ class RateLimitTest {
     cluster.pass(AgentMessage.SILENCE.plusSeconds(1));
     assertThat(share(cluster.target(jobs.get(0), SOUTH))).contains(8L << 20);
 
-    cluster.decider().agent(TestAgents.agent("agent-1", SOUTH, 4, 0, cluster.now), cluster.now);
+    cluster
+        .decider()
+        .agentRegistered(TestAgents.agent("agent-1", SOUTH, 4, 0, cluster.now), cluster.now);
     cluster.agent(SOUTH, "agent-2", 4, 0);
 
     assertThat(directedFromNow()).isEqualTo(jobs);
@@ -132,7 +135,7 @@ class RateLimitTest {
     List<CopyJobId> jobs = limitedCopies(1);
     cluster.agent(SOUTH, "agent-2", 4, 0);
 
-    cluster.decider().undone();
+    cluster.decider().batchUndone();
     cluster.pass(Duration.ZERO);
 
     assertThat(directedFromNow()).isEqualTo(jobs);
@@ -173,6 +176,8 @@ class RateLimitTest {
   }
 
   private void joins(String agent, RegionId region) {
-    cluster.decider().agent(TestAgents.agent(agent, region, 4, 0, cluster.now), cluster.now);
+    cluster
+        .decider()
+        .agentRegistered(TestAgents.agent(agent, region, 4, 0, cluster.now), cluster.now);
   }
 }

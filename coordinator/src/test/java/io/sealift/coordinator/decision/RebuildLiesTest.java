@@ -5,12 +5,12 @@ import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
@@ -22,8 +22,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class RebuildLiesTest {
 
   private static final AccountId ROOT = new AccountId("root");
-  private static final NameId WEB = new NameId(ACME, "web");
+  private static final ImageNameId WEB = new ImageNameId(ACME, "web");
 
   private final FakeRegions cluster = new FakeRegions();
   private final TestStores stores = new TestStores(cluster);
@@ -57,7 +57,7 @@ class RebuildLiesTest {
     Image image = stores.imported(ACME);
     List<FoundSnapshot> kept = image.snapshots().stream().map(stores.manifests::get).toList();
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     stores.work();
     return kept;
   }
@@ -71,7 +71,7 @@ class RebuildLiesTest {
           new ManifestProblem(
               id,
               FailureCode.KEY_DISABLED,
-              new Quotation("disabled"),
+              new UntrustedText("disabled"),
               Optional.of(key),
               Optional.empty()));
     }
@@ -107,7 +107,7 @@ class RebuildLiesTest {
 
     rebuild();
 
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(2);
   }
 
   @Test
@@ -117,9 +117,9 @@ class RebuildLiesTest {
     start();
 
     rebuild();
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
 
     cluster.done(ROOT, new Command.ConfirmRestore(List.of()));
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
   }
 }

@@ -10,17 +10,17 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -30,9 +30,9 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.message.CatalogText;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.FoundSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +99,7 @@ class RebuildTest {
             keyOwner,
             found.committed(),
             new CatalogText(catalog),
-            damage.map(Quotation::new)));
+            damage.map(UntrustedText::new)));
   }
 
   private FoundSnapshot manifest(SnapshotId id) {
@@ -228,12 +228,12 @@ class RebuildTest {
     cluster.pass(Duration.ofSeconds(1));
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
-        .containsExactly(image.words() + " is lost: the store does not have it");
+        .containsExactly(image.describe() + " is lost: the store does not have it");
     assertThat(now(image)).contains(image.withStatus(ImageStatus.LOST));
 
     stores.putBack(NORTH, manifest);
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
-        .containsExactly("lost " + image.words() + " was found");
+        .containsExactly("lost " + image.describe() + " was found");
     assertThat(now(image)).contains(image);
   }
 
@@ -243,7 +243,7 @@ class RebuildTest {
     stores.manifests.remove(image.snapshots().get(0));
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
-        .containsExactly(image.words() + " is damaged: its manifest is missing");
+        .containsExactly(image.describe() + " is damaged: its manifest is missing");
     stores.delete(image.snapshots().get(0));
     rebuild(NORTH, Effect.ADD);
 
@@ -272,7 +272,7 @@ class RebuildTest {
 
     assertThat(lines(rebuild(NORTH, Effect.ADD)))
         .containsExactly(
-            image.words() + " is damaged: region north-1 reports: \"segment 0 is missing\"");
+            image.describe() + " is damaged: region north-1 reports: \"segment 0 is missing\"");
     assertThat(now(image)).contains(image.withStatus(ImageStatus.DAMAGED));
   }
 
@@ -291,7 +291,8 @@ class RebuildTest {
   @Test
   void anImageThatWasDeletedWithoutItsSnapshotsIsNotMadeAgain() {
     Image image = stores.imported(ACME);
-    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP));
 
     assertThat(rebuild(NORTH, Effect.ADD).result())
         .contains("snapshots: 0 added, 2 known, 0 lost, 0 skipped; keys: 0 added");
@@ -310,7 +311,7 @@ class RebuildTest {
     assertThat(lines(dryRun))
         .containsExactly(
             "account acme was added; give it a key with: sealift account key-create acme",
-            image.words() + " was added");
+            image.describe() + " was added");
     assertThat(dryRun.result().orElseThrow())
         .startsWith("dry run, nothing was changed; snapshots: 2 added");
   }
@@ -324,7 +325,7 @@ class RebuildTest {
     List.of(0, 1, 1, 3).forEach(page -> cluster.report(reports.get(page)));
     assertThat(now(image)).contains(image);
 
-    cluster.listen(Policy.SILENCE.plusSeconds(5), NORTH, 4, 4);
+    cluster.listen(EnginePolicy.SILENCE.plusSeconds(5), NORTH, 4, 4);
     TaskMessage.ReadManifests again = cluster.take(TaskMessage.ReadManifests.class);
     stores.perform(again);
 
@@ -349,7 +350,7 @@ class RebuildTest {
     Image image = stores.imported(ACME);
     TaskMessage task = begin(NORTH, Effect.ADD);
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     assertThat(cluster.tasks).isEmpty();
 
     stores.perform(task);
@@ -374,13 +375,14 @@ class RebuildTest {
     reports.subList(0, 3).forEach(cluster::report);
     inventory(NORTH);
     inventory(SOUTH);
-    assertThat(cluster.state.all(Garbage.class, Garbage.KIND)).isEmpty();
+    assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
+        .isEmpty();
 
     cluster.report(reports.get(3));
     inventory(NORTH);
 
-    assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
-        .containsExactly(new Garbage(NORTH, new SnapshotId("s-left"), true));
+    assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
+        .containsExactly(new PendingSnapshotDeletion(NORTH, new SnapshotId("s-left"), true));
   }
 
   @Test
@@ -388,7 +390,7 @@ class RebuildTest {
     Image image = stores.imported(ACME);
     cluster.agents(NORTH, 4, 4);
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     TaskMessage deletion = cluster.take(TaskMessage.DeleteSnapshots.class);
     cluster.accepted(ROOT, new Command.RebuildRegion(NORTH.value(), Effect.ADD, List.of()));
     List<ReportMessage> listed = stores.reports(cluster.take(TaskMessage.ReadManifests.class));
@@ -411,7 +413,7 @@ class RebuildTest {
     rebuild(SOUTH, Effect.ADD);
 
     assertThat(
-            new NamedVersions(cluster.state, first.version().nameId()).createdAt(first.version()))
+            new ImageVersions(cluster.state, first.version().nameId()).createdAt(first.version()))
         .isEqualTo(first.createdAt());
   }
 }

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.RegionVisits;
+import io.sealift.coordinator.decision.batch.DueRegionQueue;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
@@ -29,7 +29,7 @@ class RegionVisitsTest {
   private static void register(FakeRegions cluster, RegionId region, int slots) {
     cluster
         .decider()
-        .agent(TestAgents.agent("agent", region, slots, slots, cluster.now), cluster.now);
+        .agentRegistered(TestAgents.agent("agent", region, slots, slots, cluster.now), cluster.now);
   }
 
   private static Set<RegionId> servedInNextTurn(FakeRegions cluster) {
@@ -40,7 +40,7 @@ class RegionVisitsTest {
   @Test
   void regionsThatDoNotFitIntoATurnAreTheNextOnes() {
     List<RegionId> regions =
-        IntStream.rangeClosed(0, RegionVisits.AT_ONCE)
+        IntStream.rangeClosed(0, DueRegionQueue.AT_ONCE)
             .mapToObj(i -> new RegionId("r-" + i))
             .toList();
     Set<RegionId> all = new HashSet<>(regions);
@@ -52,8 +52,8 @@ class RegionVisitsTest {
 
     regions.forEach(region -> register(cluster, region, 1));
 
-    assertThat(servedInNextTurn(cluster)).hasSize(RegionVisits.AT_ONCE);
-    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(RegionVisits.AT_ONCE));
+    assertThat(servedInNextTurn(cluster)).hasSize(DueRegionQueue.AT_ONCE);
+    assertThat(servedInNextTurn(cluster)).containsExactly(regions.get(DueRegionQueue.AT_ONCE));
   }
 
   @Test
@@ -84,7 +84,7 @@ class RegionVisitsTest {
     Changes dispatched = cluster.last;
     assertThat(servedInNextTurn(cluster)).isEmpty();
 
-    dispatched.undo(Changes.Mark.START);
+    dispatched.undo(Changes.Savepoint.START);
 
     assertThat(servedInNextTurn(cluster)).containsExactly(SOUTH);
   }

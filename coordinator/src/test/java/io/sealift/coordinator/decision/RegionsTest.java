@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.decision.batch.Policy;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.RegionRemoval;
@@ -30,9 +30,9 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyRingFindings;
 import io.sealift.protocol.message.LinkProbe;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +56,7 @@ class RegionsTest {
     assertThat(web.refusal(new RegionCommand.AddRegion(EAST, 1))).contains("administrator");
 
     web.administer(new RegionCommand.AddRegion(EAST, 1));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(EAST)).containsExactly(1);
   }
@@ -65,7 +65,7 @@ class RegionsTest {
   void aReplacedMachineLosesItsUserStoreAndImagesButNotTheSettingsOfItsRegion() {
     web.set(TestRule.to(SOUTH));
     web.administer(TestRegions.set(SOUTH, "'maxBytesPerSecond':100000"));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
     RegionSettings settings = RegionSettings.of(cluster.state, SOUTH);
     web.slow.add(SOUTH);
@@ -172,7 +172,7 @@ class RegionsTest {
     web.stores.restore();
 
     cluster.takeOver(
-        new Policy(
+        new EnginePolicy(
             5,
             5,
             Duration.ofDays(30),
@@ -215,7 +215,7 @@ class RegionsTest {
                         NORTH,
                         "",
                         new Endpoint("north", 9102),
-                        Optional.of(new Quotation("no answer")),
+                        Optional.of(new UntrustedText("no answer")),
                         0,
                         Optional.empty()))));
 
@@ -233,8 +233,8 @@ class RegionsTest {
     cluster.done(
         ACME,
         new CatalogCommand.DeleteImage(
-            Optional.empty(), image.imageId().value(), CatalogCommand.Retention.KEEP));
-    assertThat(new RegionRemoval(cluster.state, NORTH).of().onlyCopies()).isEmpty();
+            Optional.empty(), image.imageId().value(), CatalogCommand.SnapshotRetention.KEEP));
+    assertThat(new RegionRemoval(cluster.state, NORTH).impact().onlyCopies()).isEmpty();
 
     cluster.done(ACME, new Command.ChangeKey(key, KeyAction.SCHEDULE_DELETION, Optional.of(7)));
     cluster.work();
@@ -269,7 +269,7 @@ class RegionsTest {
     assertThat(web.waitingReason(2, SOUTH)).endsWith("sealift rebuild --region south-1");
 
     web.administer(new Command.RebuildRegion(SOUTH.value(), Operation.Effect.ADD, List.of()));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2);
   }

@@ -14,8 +14,8 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
@@ -92,13 +92,13 @@ class RepairTest {
       assertThat(segment.base()).contains(disk);
       cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     }
-    assertThat(cluster.state.find(Garbage.key(disk))).isEmpty();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(disk))).isEmpty();
     cluster.perform(cluster.take(TaskMessage.CommitTarget.class));
 
     assertThat(cluster.last.events())
         .extracting(JobEventMessage::type)
         .contains("io.sealift.snapshot.repaired");
-    assertThat(cluster.state.find(Garbage.key(disk))).isPresent();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(disk))).isPresent();
     assertRepaired();
     assertThat(world.now(twin).snapshots()).isEqualTo(world.now(image).snapshots());
     Snapshot made = cluster.state.snapshot(world.now(image).snapshots().get(0)).orElseThrow();
@@ -152,7 +152,7 @@ class RepairTest {
     cluster.done(
         ACME,
         new CatalogCommand.DeleteImage(
-            Optional.empty(), unwanted.imageId().value(), CatalogCommand.Retention.DELETE));
+            Optional.empty(), unwanted.imageId().value(), CatalogCommand.SnapshotRetention.DELETE));
   }
 
   @Test
@@ -221,7 +221,7 @@ class RepairTest {
     for (Image each : List.of(image, copy)) {
       Snapshot broken = cluster.state.snapshot(each.snapshots().get(0)).orElseThrow();
       new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
-          .damaged(broken, "a flipped bit");
+          .markDamaged(broken, "a flipped bit");
     }
 
     world.agents();
@@ -290,7 +290,7 @@ class RepairTest {
   void aLostImageIsRepairedOnlyOnRequest() {
     world.copy(image, SOUTH);
     new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
-        .lost(cluster.state.snapshot(disk).orElseThrow());
+        .markLost(cluster.state.snapshot(disk).orElseThrow());
     assertNoRepairWithin(Duration.ofMinutes(1));
 
     cluster.accepted(ACME, repair(Optional.empty()));

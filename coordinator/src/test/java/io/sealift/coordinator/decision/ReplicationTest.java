@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
@@ -216,7 +216,7 @@ class ReplicationTest {
     assertThat(web.waitingReason(2, SOUTH)).contains("disabled");
 
     web.run(new Command.ChangeKey(key.value(), TaskMessage.KeyAction.ENABLE, empty()));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.latest()).isEqualTo(2);
   }
@@ -231,9 +231,9 @@ class ReplicationTest {
       assertThat(web.waitingReason(1, SOUTH))
           .contains("because")
           .endsWith("next try in %d min".formatted(minutes));
-      web.pass(Duration.ofMinutes(minutes).minus(Replicator.PAUSE));
+      web.pass(Duration.ofMinutes(minutes).minus(ReplicationReconciler.PAUSE));
       assertThat(web.copiedTo(SOUTH)).isEmpty();
-      web.pass(Replicator.PAUSE);
+      web.pass(ReplicationReconciler.PAUSE);
       assertThat(web.copiedTo(SOUTH)).containsExactly(1);
     }
 

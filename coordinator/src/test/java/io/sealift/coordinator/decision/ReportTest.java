@@ -12,8 +12,8 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -24,7 +24,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +56,7 @@ class ReportTest {
     assertThat(cluster.state.entities()).isEqualTo(before);
   }
 
-  private ReportMessage sealed(TaskHead head, SnapshotId snapshot, int segment) {
+  private ReportMessage sealed(TaskHeader head, SnapshotId snapshot, int segment) {
     AttemptId attempt = cluster.attempt();
     return new ReportMessage.SegmentSealed(
         head, attempt, AGENT, snapshot, cluster.receipt(segment, attempt, 100));
@@ -76,14 +76,14 @@ class ReportTest {
 
   @Test
   void aSegmentOfAnotherSnapshotJobRegionOrNumberIsIgnored() {
-    TaskHead head = cluster.take(TaskMessage.CopySegment.class).head();
+    TaskHeader head = cluster.take(TaskMessage.CopySegment.class).head();
 
     assertFenced(sealed(head, new SnapshotId("s-0"), 0));
     assertFenced(sealed(head, snapshot(), 2)); // All zero in the source.
     assertFenced(sealed(head, snapshot(), 99));
     assertFenced(
-        sealed(new TaskHead(head.taskId(), 1, new CopyJobId("j-0"), SOUTH), snapshot(), 0));
-    assertFenced(sealed(new TaskHead(head.taskId(), 1, head.jobId(), NORTH), snapshot(), 0));
+        sealed(new TaskHeader(head.taskId(), 1, new CopyJobId("j-0"), SOUTH), snapshot(), 0));
+    assertFenced(sealed(new TaskHeader(head.taskId(), 1, head.jobId(), NORTH), snapshot(), 0));
   }
 
   @Test
@@ -142,7 +142,7 @@ class ReportTest {
   @Test
   void whatIsLeftOfACancelledTargetIsDeletedByOneTaskUntilThatIsReported() {
     cluster.control(target.jobId(), Action.CANCEL);
-    assertThat(cluster.state.find(Garbage.key(snapshot()))).isPresent();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(snapshot()))).isPresent();
     TaskMessage.DeleteSnapshots task = cluster.take(TaskMessage.DeleteSnapshots.class);
     cluster.pass(Duration.ofSeconds(1));
     assertThat(cluster.all(TaskMessage.DeleteSnapshots.class)).isEmpty();
@@ -155,21 +155,22 @@ class ReportTest {
 
     cluster.perform(task);
 
-    assertThat(cluster.state.find(Garbage.key(snapshot()))).isEmpty();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(snapshot()))).isEmpty();
     assertThat(cluster.state.all(CopyTask.class, CopyTask.KIND)).isEmpty();
   }
 
   @Test
   void anotherRegionsAgentCannotSayThatASnapshotIsGone() {
     cluster.control(target.jobId(), Action.CANCEL);
-    TaskHead head = cluster.take(TaskMessage.DeleteSnapshots.class).head();
-    TaskHead elsewhere = new TaskHead(new io.sealift.model.TaskId("t-0"), 1, head.jobId(), NORTH);
+    TaskHeader head = cluster.take(TaskMessage.DeleteSnapshots.class).head();
+    TaskHeader elsewhere =
+        new TaskHeader(new io.sealift.model.TaskId("t-0"), 1, head.jobId(), NORTH);
 
     cluster.report(
         new ReportMessage.SnapshotsDeleted(
             elsewhere, cluster.attempt(), AGENT, target.snapshots()));
 
-    assertThat(cluster.state.find(Garbage.key(snapshot()))).isPresent();
+    assertThat(cluster.state.find(PendingSnapshotDeletion.key(snapshot()))).isPresent();
   }
 
   @Test
@@ -180,8 +181,8 @@ class ReportTest {
     inventory(SOUTH, List.of(snapshot(), unknown));
     inventory(NORTH, image.snapshots());
 
-    assertThat(cluster.state.all(Garbage.class, Garbage.KIND))
-        .containsExactly(new Garbage(SOUTH, unknown, true));
+    assertThat(cluster.state.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND))
+        .containsExactly(new PendingSnapshotDeletion(SOUTH, unknown, true));
     assertThat(cluster.take(TaskMessage.DeleteSnapshots.class).snapshots())
         .containsExactly(unknown);
   }

@@ -10,7 +10,7 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand;
 import io.sealift.coordinator.decision.batch.Changes;
@@ -22,20 +22,20 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ class RestoreTest {
   private void delete(Image image) {
     cluster.done(
         image.account(),
-        new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     stores.work();
   }
 
@@ -153,7 +153,7 @@ class RestoreTest {
     Operation comparison =
         cluster.operation(Restore.of(cluster.state).orElseThrow().comparisonOf(NORTH));
     assertThat(((Operation.Rebuild) comparison.kind()).tally().lines())
-        .containsExactly(image.words() + " has a repaired disk");
+        .containsExactly(image.describe() + " has a repaired disk");
     assertThat(comparison.result().orElseThrow()).contains(" 0 lost");
   }
 
@@ -180,7 +180,8 @@ class RestoreTest {
   void agentsHearThatAnImageWhichWasDeletedAfterTheBackupMayBeReadAgain() {
     Image image = stores.imported(ACME);
     stores.backUp();
-    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP));
     stores.restore();
     agents(NORTH);
 
@@ -190,7 +191,7 @@ class RestoreTest {
         .forEach(cluster::report);
 
     assertThat(cluster.last.rights())
-        .containsEntry(Right.image(image.imageId()), Changes.RightStatus.RESTORED);
+        .containsEntry(AccessRight.image(image.imageId()), Changes.RightStatus.RESTORED);
   }
 
   @Test
@@ -275,7 +276,7 @@ class RestoreTest {
   void nothingIsDeletedBeforeTheComparison() {
     Image image = stores.imported(ACME);
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
     stores.backUp();
     stores.restore();
     agents(NORTH);
@@ -353,7 +354,7 @@ class RestoreTest {
                     new ManifestProblem(
                         id,
                         FailureCode.KEY_DISABLED,
-                        new Quotation("the key is disabled"),
+                        new UntrustedText("the key is disabled"),
                         Optional.of(key),
                         Optional.empty())));
     stores.restore();
@@ -382,6 +383,6 @@ class RestoreTest {
     cluster.listen(Duration.ofSeconds(32), NORTH, 4, 4);
     stores.work();
 
-    assertThat(Restore.holds(cluster.state, NORTH)).isFalse();
+    assertThat(Restore.awaitsComparison(cluster.state, NORTH)).isFalse();
   }
 }

@@ -12,12 +12,12 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.Version;
@@ -115,7 +115,7 @@ class RetentionTest {
     for (RegionId region : List.of(NORTH, SOUTH)) {
       Snapshot disk = cluster.state.snapshot(web.image(2, region).snapshots().get(0)).orElseThrow();
       new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
-          .damaged(disk, "a flipped bit");
+          .markDamaged(disk, "a flipped bit");
     }
 
     cluster.done(ACME, TestRule.to().keep(2).noGrace().command());
@@ -138,10 +138,10 @@ class RetentionTest {
     web.share(shared, true);
     web.set(TestRule.to().keep(2).noGrace());
     assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
-    assertThat(KeptVersions.protection(web.versions, shared).orElseThrow()).contains("shared");
+    assertThat(RetainedVersions.protection(web.versions, shared).orElseThrow()).contains("shared");
 
     web.share(shared, false);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(2, 3);
   }
@@ -154,7 +154,7 @@ class RetentionTest {
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2, 3);
 
     web.recover(WEST);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(NORTH)).containsExactly(2, 3);
   }

@@ -15,7 +15,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
@@ -249,12 +249,12 @@ class RevocationProofsTest {
   @Test
   void theSitesAreAdmittedWhileTheKeysAreStillSuspended() {
     restore();
-    Suspended site = new Suspended.OfRegion(SOUTH);
+    SuspendedRight site = new SuspendedRight.SuspendedRegion(SOUTH);
     state.apply(site.key(), site);
 
     assertThat(web.administer(new Command.ConfirmRestore(List.of(), Optional.of(true)))).isEmpty();
 
-    assertThat(Suspended.OfRegion.isSet(state, SOUTH)).isFalse();
+    assertThat(SuspendedRight.SuspendedRegion.isSet(state, SOUTH)).isFalse();
     assertThat(works(KEY)).isFalse();
     confirm();
     assertRevoked(false);

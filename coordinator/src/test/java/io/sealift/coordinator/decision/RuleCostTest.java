@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
@@ -51,7 +51,7 @@ class RuleCostTest {
     web.run(VersionAction.PIN, "web:1");
     ClusterState state = web.cluster.state;
     for (int i = 1; i < count; i++) {
-      NameId id = new NameId(new AccountId("team-" + i / 50), "image-" + i);
+      ImageNameId id = new ImageNameId(new AccountId("team-" + i / 50), "image-" + i);
       for (RegionId region : List.of(NORTH, SOUTH)) {
         Image like = web.image(1, region);
         Image image =

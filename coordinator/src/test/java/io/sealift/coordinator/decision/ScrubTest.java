@@ -26,7 +26,7 @@ import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SnapshotCheck;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.VerifySnapshots;
 import java.time.Duration;
@@ -239,7 +239,7 @@ class ScrubTest {
     VerifySnapshots check = cluster.take(VerifySnapshots.class);
     assertThat(cluster.tasks).isEmpty();
 
-    TaskHead forged = new TaskHead(check.head().taskId(), 1, check.head().jobId(), SOUTH);
+    TaskHeader forged = new TaskHeader(check.head().taskId(), 1, check.head().jobId(), SOUTH);
     world.answer(new VerifySnapshots(forged, check.snapshots(), Optional.empty()), true);
 
     assertThat(world.now(image)).isEqualTo(image);

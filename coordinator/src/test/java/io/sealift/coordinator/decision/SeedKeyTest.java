@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.rules.SeedKey;
+import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -27,7 +27,7 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ final class SeedKeyTest {
 
   private final TestName web = new TestName();
   private final FakeRegions cluster = web.cluster;
-  private final SeedKey key = new SeedKey(cluster.state, ACME, SCOPE);
+  private final SeedKeyPermissions key = new SeedKeyPermissions(cluster.state, ACME, SCOPE);
 
   @BeforeEach
   void createKeyAndFirstVersion() {
@@ -90,7 +90,7 @@ final class SeedKeyTest {
 
     assertThat(seeded(request("a", SOUTH)).jobId()).isEqualTo(job);
 
-    assertThat(answer(request("a", SOUTH)).outcome()).isEqualTo(Open.of(Outcome.UP_TO_DATE));
+    assertThat(answer(request("a", SOUTH)).outcome()).isEqualTo(OpenEnum.of(Outcome.UP_TO_DATE));
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
   }
 
@@ -206,7 +206,7 @@ final class SeedKeyTest {
     ImportAnswer answer =
         answer(request("a", SOUTH).withDisks(List.of()).withDigest(there.digest(cluster.state)));
 
-    assertThat(answer.outcome()).isEqualTo(Open.of(Outcome.DISKS_NEEDED));
+    assertThat(answer.outcome()).isEqualTo(OpenEnum.of(Outcome.DISKS_NEEDED));
     assertThat(answer.imageId()).isEmpty();
   }
 

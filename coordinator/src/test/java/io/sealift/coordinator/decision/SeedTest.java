@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.version.Replicator;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.ImportComparison;
 import io.sealift.coordinator.rules.ImportVerdict;
 import io.sealift.coordinator.state.AccessScope;
@@ -79,7 +79,7 @@ final class SeedTest {
     assertThat(seed.version()).isEqualTo(original.version());
     assertThat(seed.build(cluster.state)).isEqualTo(original.build(cluster.state));
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
-    assertThat(Hubs.copyIn(cluster.state, SOUTH, original.disks(cluster.state).toList()))
+    assertThat(HubRouting.copyIn(cluster.state, SOUTH, original.disks(cluster.state).toList()))
         .isPresent();
   }
 
@@ -89,7 +89,7 @@ final class SeedTest {
     slowCopy();
 
     cluster.control(started(request("a", SOUTH)).jobId(), Command.Action.CANCEL);
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
   }

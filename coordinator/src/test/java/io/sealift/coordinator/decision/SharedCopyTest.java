@@ -9,9 +9,9 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
-import io.sealift.coordinator.command.CatalogCommand.Removed;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -38,11 +38,11 @@ class SharedCopyTest {
     cluster.done(
         ACME,
         new ChangeTags(
-            Resource.IMAGE,
+            ResourceType.IMAGE,
             Optional.empty(),
             List.of(image.imageId().value()),
             Map.of("team", "acme"),
-            Removed.ALL,
+            TagRemoval.ALL,
             List.of()));
     cluster.done(
         ACME,

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -20,7 +20,7 @@ import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SignedEntriesTest {
   private static final AccountId ROOT = new AccountId("root");
-  private static final NameId WEB = new NameId(ACME, "web");
+  private static final ImageNameId WEB = new ImageNameId(ACME, "web");
 
   private final FakeRegions cluster = new FakeRegions();
   private final TestStores stores = new TestStores(cluster);
@@ -159,7 +159,7 @@ class SignedEntriesTest {
     assertThat(images()).containsExactly(original);
     assertThat(cluster.state.snapshots().isEmpty(SOUTH)).isTrue();
     assertThat(cluster.state.account(new AccountId("ghost"))).isEmpty();
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(2);
   }
 
   @Test
@@ -235,7 +235,7 @@ class SignedEntriesTest {
     assertThat(lines(rebuild(SOUTH, "all")))
         .hasSize(2)
         .allMatch(line -> line.endsWith("is impossible"));
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(1);
   }
 
   @Test
@@ -245,10 +245,10 @@ class SignedEntriesTest {
     cluster.state.apply(unknown.key(), unknown);
 
     rebuild(NORTH);
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
 
     rebuild(NORTH, "all");
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(2);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(2);
   }
 
   @Test
@@ -282,7 +282,7 @@ class SignedEntriesTest {
 
     assertThat(lines(rebuild(NORTH))).last().asString().startsWith("the store stays unknown");
     assertThat(images()).containsExactly(original, copy);
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(1_001);
 
     if (adopts) {
       rebuild(NORTH, "all");
@@ -291,7 +291,7 @@ class SignedEntriesTest {
       rebuild(NORTH);
     }
     assertThat(UnknownStore.isIn(cluster.state, NORTH)).isFalse();
-    assertThat(Numbering.next(cluster.state, WEB).number()).isEqualTo(next);
+    assertThat(VersionNumbering.next(cluster.state, WEB).number()).isEqualTo(next);
   }
 
   @ParameterizedTest
@@ -324,19 +324,19 @@ class SignedEntriesTest {
   @Test
   void aWithdrawnBuildComesBackWithdrawnUnderAnyNumber() {
     Build build =
-        new NamedVersions(cluster.state, WEB).builds(copy.version()).findFirst().orElseThrow();
+        new ImageVersions(cluster.state, WEB).builds(copy.version()).findFirst().orElseThrow();
     loseJournal();
     NameRecord named =
         new NameRecord(
             WEB,
             2,
             Optional.empty(),
-            List.of(new NameRecord.Withdrawn(2, build)),
+            List.of(new NameRecord.WithdrawnBuild(2, build)),
             Optional.empty());
     cluster.state.apply(named.key(), named);
 
     assertThat(lines(rebuild(SOUTH)))
-        .contains(copy.words() + " was added; it had been deleted, so it is withdrawn");
+        .contains(copy.describe() + " was added; it had been deleted, so it is withdrawn");
     assertThat(Version.of(cluster.state, copy.version()).status())
         .isEqualTo(Version.Status.WITHDRAWN);
   }
@@ -346,7 +346,7 @@ class SignedEntriesTest {
     Image last = copy.withVersion(WEB.version(VersionId.MAX_NUMBER));
     cluster.state.apply(last.key(), last);
 
-    assertThatThrownBy(() -> Numbering.next(cluster.state, WEB))
+    assertThatThrownBy(() -> VersionNumbering.next(cluster.state, WEB))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("\"web\" has no version numbers left");
   }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.rules.ImportComparison;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -89,7 +89,7 @@ class SignedVersionsTest {
     assertThat(web.availableIn(NORTH)).containsExactly(1, 2, 3);
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
     assertThat(web.version(3).status()).isEqualTo(Status.UNSIGNED);
-    assertThat(web.versions.behind(SOUTH)).isZero();
+    assertThat(web.versions.versionsBehind(SOUTH)).isZero();
     assertThat(web.refusal(TestName.change(VersionAction.RELEASE, "web:3")))
         .contains("no key of its rule has signed it");
   }
@@ -225,7 +225,7 @@ class SignedVersionsTest {
     web.stores.restore();
     web.work();
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(web.version(2).status()).isEqualTo(Status.UNSIGNED);
   }
@@ -249,7 +249,7 @@ class SignedVersionsTest {
     web.stores.restore();
     web.work();
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
 
     assertThat(signers(1)).containsExactly(publisher.fingerprint(), thief.fingerprint());
     assertThat(web.latest()).isEqualTo(2);

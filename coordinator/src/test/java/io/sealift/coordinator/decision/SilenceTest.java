@@ -119,7 +119,8 @@ class SilenceTest {
     cluster.takeOver(cluster.policy);
     cluster
         .decider()
-        .agent(TestAgents.agent("agent", NORTH, 2, 1, cluster.now), cluster.now.minusSeconds(7));
+        .agentRegistered(
+            TestAgents.agent("agent", NORTH, 2, 1, cluster.now), cluster.now.minusSeconds(7));
     cluster.pass(Duration.ofSeconds(1));
 
     assertThat(cluster.tasks).isEmpty();

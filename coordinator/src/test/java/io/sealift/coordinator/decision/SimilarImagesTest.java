@@ -12,7 +12,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.rules.OlderVersions;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -109,7 +109,7 @@ final class SimilarImagesTest {
     assertThat(task.base()).contains(diskOf(best));
     assertThat(task.patch()).contains(new TaskMessage.Patch(true, false));
     assertThat(cluster.pairOf(task))
-        .contains(new TransferTicket.Older(diskOf(best), Optional.of(sourceOf(best))));
+        .contains(new TransferTicket.PatchBase(diskOf(best), Optional.of(sourceOf(best))));
   }
 
   @Test
@@ -210,7 +210,7 @@ final class SimilarImagesTest {
 
   private void assertOnlyWholePages(TaskMessage.CopySegment task, Image older) {
     assertThat(task.patch()).contains(new TaskMessage.Patch(false, false));
-    assertThat(cluster.pairOf(task)).contains(new TransferTicket.Older(diskOf(older), empty()));
+    assertThat(cluster.pairOf(task)).contains(new TransferTicket.PatchBase(diskOf(older), empty()));
   }
 
   @Test
@@ -272,7 +272,7 @@ final class SimilarImagesTest {
         imported.copiedFrom(
             new SourceSnapshot(SHOP, new SnapshotId("s-mine"), imported.asSource().sealId()));
 
-    assertThat(new OlderVersions(cluster.state).ofCopy(upload, 0, copied))
+    assertThat(new DeltaBaseSelector(cluster.state).ofCopy(upload, 0, copied))
         .isEqualTo(Optional.of(diskOf(theirs)).filter(any -> isShared));
     // The ticket of an import would outlive the share.
     assertThat(imported.base()).isEmpty();
@@ -284,7 +284,7 @@ final class SimilarImagesTest {
     Image secret = imported("secret", disk(1, 1, 4));
     TargetCopy upload = named.uploaded(ACME, request("web", disk(1, variant, 4)));
     Snapshot disk = cluster.snapshot(upload);
-    OlderVersions older = new OlderVersions(cluster.state);
+    DeltaBaseSelector older = new DeltaBaseSelector(cluster.state);
 
     assertThat(disk.base()).contains(diskOf(secret));
     // Another key may ask for the ticket than the one that started the import.

@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.rules.CatalogPolicy;
-import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.model.RegionId;
 import java.time.Duration;
@@ -67,7 +67,7 @@ class SingleSitesTest {
   }
 
   private String whyWestLacks(int number) {
-    return new RuleCopies(
+    return new ReplicationPlanner(
             web.versions,
             rule(),
             CatalogPolicy.DEFAULTS,

@@ -11,8 +11,8 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.progress.KnownViews;
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.site.ViewPublisher;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account.StoredAccessKey;
@@ -33,12 +33,12 @@ import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.DecisionStamp;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.NameHistory;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.security.signature.AccessKey;
@@ -69,7 +69,7 @@ class SiteViewTest {
   private final SecretSealer sealer =
       SecretSealer.of(Path.of("key"), List.of(Base64.getEncoder().encodeToString(new byte[32])));
   private final LiveAgents agents = new LiveAgents();
-  private final KnownViews known = agents.views();
+  private final ViewSyncTracker known = agents.views();
   private final Map<String, ViewMessage> topic = new HashMap<>();
   private final List<ViewMessage> sent = new ArrayList<>();
   private final ViewPublisher publisher;
@@ -146,7 +146,7 @@ class SiteViewTest {
         .toList();
   }
 
-  private SiteImage read(SharedText text) {
+  private SiteImage read(ImageWithReaders text) {
     assertThat(text.image().isSignedBy(sealer.signer().verifier())).isTrue();
     try {
       return StrictJson.lenient(SiteImage.class).readValue(text.image().text());
@@ -156,7 +156,7 @@ class SiteViewTest {
   }
 
   private void agentRuns() {
-    agents.heard(TestAgents.agent("a", SOUTH, 1, 1, cluster.now), cluster.now);
+    agents.recordRegistration(TestAgents.agent("a", SOUTH, 1, 1, cluster.now), cluster.now);
   }
 
   private void agentApplies() {
@@ -165,7 +165,7 @@ class SiteViewTest {
   }
 
   private void reports(String agent) {
-    known.heard(
+    known.onAgentMessage(
         new ViewApplied(
             new AgentId(agent),
             SOUTH,
@@ -179,7 +179,7 @@ class SiteViewTest {
   }
 
   private Optional<String> behind() {
-    return known.behind(SOUTH, cluster.now).map(KnownViews.Behind::reason);
+    return known.behind(SOUTH, cluster.now).map(ViewSyncTracker.SiteLag::reason);
   }
 
   @Test
@@ -339,9 +339,9 @@ class SiteViewTest {
                     key("off", SOUTH).withEnabled(false))));
     publish();
 
-    List<HostKey> keys = pages().flatMap(page -> page.accessKeys().stream()).toList();
+    List<HostAccessKey> keys = pages().flatMap(page -> page.accessKeys().stream()).toList();
 
-    assertThat(keys).extracting(HostKey::accessKeyId).containsExactly("here");
+    assertThat(keys).extracting(HostAccessKey::accessKeyId).containsExactly("here");
     assertThat(topic.toString()).doesNotContain(SECRET);
     HostProof proof = HostProof.of(new AccessKey("here", SECRET), SOUTH, "challenge");
     assertThat(proof.isSignedBy(keys.get(0), SOUTH)).isTrue();
@@ -399,7 +399,7 @@ class SiteViewTest {
     assertThat(known.isAwaited(SOUTH, cluster.now)).isTrue();
 
     cluster.now = cluster.now.plusSeconds(60);
-    CompletableFuture<Void> applied = known.applied(Set.of(SOUTH)).toCompletableFuture();
+    CompletableFuture<Void> applied = known.whenApplied(Set.of(SOUTH)).toCompletableFuture();
     step();
     assertThat(applied).isCompleted();
     assertThat(behind()).contains("it has no contact with the head office");
@@ -415,7 +415,7 @@ class SiteViewTest {
     cluster.now = cluster.now.plusSeconds(11);
     agentRuns();
 
-    CompletableFuture<Void> applied = known.applied(Set.of(SOUTH)).toCompletableFuture();
+    CompletableFuture<Void> applied = known.whenApplied(Set.of(SOUTH)).toCompletableFuture();
     publish();
 
     assertThat(applied).isCompleted();

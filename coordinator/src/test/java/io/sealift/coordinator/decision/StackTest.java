@@ -9,8 +9,8 @@ import static io.sealift.coordinator.decision.FakeRegions.to;
 import static io.sealift.protocol.api.ImageStatus.AVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.DocumentedErrors;
-import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
@@ -18,13 +18,13 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.Kept;
+import io.sealift.coordinator.command.StackCommand.KeptImages;
 import io.sealift.coordinator.command.StackCommand.OnFailure;
 import io.sealift.coordinator.command.StackCommand.StackRequest;
 import io.sealift.coordinator.command.StackCommand.UpdateStack;
 import io.sealift.coordinator.decision.EcsCommands.ServiceError;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.EngineTime;
-import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
@@ -82,7 +82,7 @@ class StackTest {
   private void refused(AccountId account, Command command, int status, String code) {
     CommandOutcome outcome = cluster.command(account, command);
     RpcException error =
-        DocumentedErrors.of(Product.ROS, "CreateStack", outcome.refusal().orElseThrow());
+        DocumentedErrors.of(AlibabaProduct.ROS, "CreateStack", outcome.refusal().orElseThrow());
     assertThat(new ServiceError(error.status(), error.code()))
         .isEqualTo(new ServiceError(status, code));
   }
@@ -115,7 +115,7 @@ class StackTest {
     cluster.pass(Duration.ofDays(31));
     assertThat(stack(stack.stackId())).contains(stack);
 
-    DeleteStack delete = new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL);
+    DeleteStack delete = new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL);
     cluster.done(ACME, delete);
     cluster.done(ACME, delete);
 
@@ -174,7 +174,7 @@ class StackTest {
 
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.PARTIALLY_SUCCEEDED);
     assertThat(stack(stack.stackId())).isPresent();
-    cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL));
+    cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL));
     assertThat(stack(stack.stackId()).map(Stack::isDeleted)).contains(true);
     assertThat(cluster.image(cluster.target(stack.jobId(), SOUTH)).status()).isEqualTo(AVAILABLE);
   }
@@ -279,15 +279,19 @@ class StackTest {
   void aDeletedStackTakesItsImagesAlong() {
     agents();
     Stack stack = created(request("everywhere", to(SOUTH), to(WEST)));
-    refused(BOLD, new DeleteStack(NORTH.value(), stack.stackId(), Kept.NONE), 404, "StackNotFound");
+    refused(
+        BOLD,
+        new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.NONE),
+        404,
+        "StackNotFound");
 
-    cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.NONE));
+    cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.NONE));
 
     assertThat(cluster.job(stack.jobId()).state()).isEqualTo(JobState.CANCELLED);
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
     Stack another = created(request("everywhere", to(SOUTH)));
     cluster.work();
-    cluster.done(ACME, new DeleteStack(NORTH.value(), another.stackId(), Kept.NONE));
+    cluster.done(ACME, new DeleteStack(NORTH.value(), another.stackId(), KeptImages.NONE));
     assertThat(cluster.state.all(Image.class, Image.KIND)).containsExactly(source);
   }
 
@@ -314,9 +318,9 @@ class StackTest {
 
   @Test
   void manyStacksExpireInLimitedStepsWithoutAPause() {
-    for (int i = 0; i <= Policy.STACKS_AT_ONCE; i++) {
+    for (int i = 0; i <= EnginePolicy.STACKS_AT_ONCE; i++) {
       Stack stack = created(request("stack-" + i, to(SOUTH)));
-      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.ALL));
+      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.ALL));
     }
 
     cluster.pass(Duration.ofMinutes(16));
@@ -389,7 +393,7 @@ class StackTest {
     agents();
     for (int i = 0; i < 200; i++) {
       Stack stack = created(request("stack-" + i, to(SOUTH)));
-      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), Kept.NONE));
+      cluster.done(ACME, new DeleteStack(NORTH.value(), stack.stackId(), KeptImages.NONE));
       cluster.work();
     }
     refused(ACME, new CreateStack(request("more", to(SOUTH))), 400, "StackValidationFailed");

@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class StaleNamesTest {
             FakeRegions.ACME);
     cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     TaskMessage.CommitTarget commit = cluster.take(TaskMessage.CommitTarget.class);
-    TaskHead lost = new TaskHead(new TaskId("t-lost"), 1, target.jobId(), target.region());
+    TaskHeader lost = new TaskHeader(new TaskId("t-lost"), 1, target.jobId(), target.region());
 
     cluster.perform(new TaskMessage.CommitTarget(lost, commit.snapshots()));
     assertThat(cluster.again(target).state()).isInstanceOf(TargetState.Committing.class);

@@ -185,7 +185,10 @@ class StolenKeyTest {
   void aManifestNamesTheImporterForARebuild() {
     Snapshot disk = web.image(3, SOUTH).disks(cluster.state).findFirst().orElseThrow();
 
-    assertThat(CatalogEntry.of(cluster.state, disk).image().flatMap(CatalogEntry.OfImage::importer))
+    assertThat(
+            CatalogEntry.of(cluster.state, disk)
+                .image()
+                .flatMap(CatalogEntry.ImageDetails::importer))
         .contains(new Version.Importer(CI, true));
   }
 

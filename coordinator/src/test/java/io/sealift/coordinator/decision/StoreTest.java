@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.Account;
@@ -219,7 +219,7 @@ class StoreTest {
 
     cluster.done(ACME, new ShareImage(NORTH.value(), image.imageId().value(), List.of(), others));
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
 
     assertThat(cluster.state.find(image.key())).isEmpty();
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isEmpty();
@@ -233,7 +233,7 @@ class StoreTest {
     cluster.state.apply(image.key(), image.withStatus(ImageStatus.LOST));
 
     cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE));
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
 
     assertThat(cluster.state.snapshot(image.snapshots().get(0))).isPresent();
     assertThat(cluster.state.garbage().count(NORTH)).isZero();
@@ -243,7 +243,8 @@ class StoreTest {
   void deletingALostSnapshotDeletesNoFiles() {
     Image image = cluster.image(0);
     Snapshot snapshot = cluster.state.snapshot(image.snapshots().get(0)).orElseThrow();
-    cluster.done(ACME, new DeleteImage(Optional.empty(), image.imageId().value(), Retention.KEEP));
+    cluster.done(
+        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.KEEP));
     cluster.state.apply(snapshot.key(), snapshot.lost());
 
     cluster.done(ACME, new DeleteSnapshot(snapshot.snapshotId().value()));

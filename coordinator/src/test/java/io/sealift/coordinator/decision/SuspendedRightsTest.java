@@ -15,11 +15,11 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -95,7 +95,7 @@ class SuspendedRightsTest {
 
     assertThat(new RestoreReader(cluster.state).read().keyChanges())
         .extracting(OperationJson::kind)
-        .containsExactly(Open.of(OperationJson.Kind.KEY_DISABLE));
+        .containsExactly(OpenEnum.of(OperationJson.Kind.KEY_DISABLE));
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
     assertThat(new RestoreReader(cluster.state).read().keyChanges()).isEmpty();
   }
@@ -148,8 +148,8 @@ class SuspendedRightsTest {
 
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
     assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
-    assertThat(Suspended.all(cluster.state)).isEmpty();
-    assertThat(Restore.holds(cluster.state, NORTH)).isTrue();
+    assertThat(SuspendedRight.all(cluster.state)).isEmpty();
+    assertThat(Restore.awaitsComparison(cluster.state, NORTH)).isTrue();
   }
 
   @Test

@@ -7,10 +7,10 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SnapshotProblem;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,9 @@ record TestDamage(FakeRegions cluster) {
   void answer(TaskMessage.VerifySnapshots task, boolean isDamage) {
     var problem =
         new SnapshotProblem(
-            task.snapshots().get(0).snapshotId(), isDamage, new Quotation("block 1 does not open"));
+            task.snapshots().get(0).snapshotId(),
+            isDamage,
+            new UntrustedText("block 1 does not open"));
     cluster.report(
         new ReportMessage.SnapshotsVerified(
             task.head(), cluster.attempt(), new AgentId("agent"), 1, 1, List.of(problem)));

@@ -12,21 +12,21 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.JobReader;
-import io.sealift.coordinator.rules.RuleCopies;
+import io.sealift.coordinator.rules.ReplicationPlanner;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
@@ -49,11 +49,11 @@ import java.util.stream.IntStream;
 
 /** The name {@code acme/web} in a cluster. The regions have stores, and can be down or slow. */
 final class TestName {
-  static final NameId WEB = new NameId(ACME, "web");
+  static final ImageNameId WEB = new ImageNameId(ACME, "web");
 
   final FakeRegions cluster;
   final TestStores stores;
-  final NamedVersions versions;
+  final ImageVersions versions;
 
   /** The regions whose agents are silent. */
   final Set<RegionId> down = new HashSet<>();
@@ -68,7 +68,7 @@ final class TestName {
   TestName(FakeRegions cluster) {
     this.cluster = cluster;
     stores = new TestStores(cluster);
-    versions = new NamedVersions(cluster.state, WEB);
+    versions = new ImageVersions(cluster.state, WEB);
     for (AccountId id : List.of(ACME, BOLD)) {
       Account account = TestAccounts.account(id, AccountRole.OPERATOR);
       cluster.state.apply(account.key(), account);
@@ -86,7 +86,7 @@ final class TestName {
                 region ->
                     cluster
                         .decider()
-                        .agent(
+                        .agentRegistered(
                             TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
                             cluster.now));
         cluster.pass(Duration.ZERO);
@@ -122,7 +122,7 @@ final class TestName {
   void recover(RegionId region) {
     down.remove(region);
     slow.remove(region);
-    pass(Replicator.PAUSE);
+    pass(ReplicationReconciler.PAUSE);
   }
 
   ImportRequest request(
@@ -201,7 +201,7 @@ final class TestName {
         image,
         region.map(RegionId::value),
         allVersions,
-        CatalogCommand.Retention.DELETE,
+        CatalogCommand.SnapshotRetention.DELETE,
         Optional.empty());
   }
 
@@ -250,7 +250,7 @@ final class TestName {
   }
 
   List<Integer> copiedTo(RegionId region) {
-    return numbers(region, Image::isBeingMade);
+    return numbers(region, Image::isBeingCreated);
   }
 
   private List<Integer> numbers(RegionId region, Predicate<Image> fits) {
@@ -306,15 +306,16 @@ final class TestName {
 
   /** Returns why the rule does not copy a version now. */
   String waitingReason(int number, RegionId region) {
-    RuleCopies copies =
-        new RuleCopies(
+    ReplicationPlanner copies =
+        new ReplicationPlanner(
             versions,
             versions.rule().orElseThrow(),
             cluster.policy.catalog(),
             any -> !down.contains(any),
             (source, target) -> false,
             cluster.now);
-    RuleCopies.Blocked blocked = (RuleCopies.Blocked) copies.step(WEB.version(number), region);
+    ReplicationPlanner.Blocked blocked =
+        (ReplicationPlanner.Blocked) copies.status(WEB.version(number), region);
     return blocked.remedy().map(remedy -> remedy.after(blocked.reason())).orElse(blocked.reason());
   }
 

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.decision;
 
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.TransferRule;
 import io.sealift.coordinator.state.Region;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +15,8 @@ import java.util.Set;
 public final class TestPolicies {
   private TestPolicies() {}
 
-  public static Policy withRunning(Policy policy, int perAccountAndRegion) {
-    return new Policy(
+  public static EnginePolicy withRunning(EnginePolicy policy, int perAccountAndRegion) {
+    return new EnginePolicy(
         policy.maxTargets(),
         perAccountAndRegion,
         policy.archiveAfter(),
@@ -24,8 +24,8 @@ public final class TestPolicies {
         policy.knownRegions());
   }
 
-  public static Policy withCatalog(Policy policy, CatalogPolicy catalog) {
-    return new Policy(
+  public static EnginePolicy withCatalog(EnginePolicy policy, CatalogPolicy catalog) {
+    return new EnginePolicy(
         policy.maxTargets(),
         policy.runningPerAccountAndRegion(),
         policy.archiveAfter(),
@@ -34,7 +34,7 @@ public final class TestPolicies {
   }
 
   /** Returns the policy with this value of {@code copy.transfer}. */
-  public static Policy withTransfer(Policy policy, Transfer transfer) {
+  public static EnginePolicy withTransfer(EnginePolicy policy, TransferMode transfer) {
     CatalogPolicy old = policy.catalog();
     return withCatalog(
         policy,
@@ -47,8 +47,8 @@ public final class TestPolicies {
             List.of(new TransferRule(Optional.empty(), Optional.empty(), transfer))));
   }
 
-  public static Policy defaults(Set<RegionId> regions) {
-    return new Policy(
+  public static EnginePolicy defaults(Set<RegionId> regions) {
+    return new EnginePolicy(
         5,
         5,
         Duration.ofDays(30),

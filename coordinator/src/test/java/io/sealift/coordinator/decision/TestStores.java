@@ -6,7 +6,7 @@ import io.sealift.coordinator.TestCommands;
 import io.sealift.coordinator.command.HealthCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealth;
-import io.sealift.coordinator.decision.region.RestoreMark;
+import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
@@ -25,12 +25,12 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedRevocations;
 import io.sealift.protocol.message.SnapshotCommit;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -112,7 +112,7 @@ final class TestStores {
 
   /** Returns one page with the keys, one for each snapshot, and the end. */
   List<ReportMessage> reports(TaskMessage.ReadManifests task) {
-    TaskHead head = task.head();
+    TaskHeader head = task.head();
     AttemptId attempt = cluster.attempt();
     Optional<SnapshotId> last = task.after();
     List<ReportMessage> reports = new ArrayList<>();
@@ -130,7 +130,7 @@ final class TestStores {
                 new ManifestProblem(
                     id,
                     FailureCode.SOURCE_GONE,
-                    new Quotation("it has no manifest"),
+                    new UntrustedText("it has no manifest"),
                     Optional.empty(),
                     Optional.empty()));
         reports.add(
@@ -216,7 +216,7 @@ final class TestStores {
   void repair(Image image, int disk) {
     Snapshot broken = cluster.state.snapshot(image.snapshots().get(disk)).orElseThrow();
     new SnapshotHealth(cluster.context(new Changes(cluster.state, cluster.now)))
-        .damaged(broken, "a flipped bit");
+        .markDamaged(broken, "a flipped bit");
     cluster.now = cluster.now.plusSeconds(1);
     cluster.done(image.account(), new HealthCommand.RepairImage(image.imageId(), Optional.empty()));
   }
@@ -233,7 +233,7 @@ final class TestStores {
 
   void restore() {
     replaceJournal(backup);
-    RestoreMark mark = new RestoreMark();
+    PostRestoreRecords mark = new PostRestoreRecords();
     backup.forEach((key, entity) -> mark.read(key, Optional.of(entity)));
     mark.records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
         .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));

@@ -7,14 +7,14 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.TransferRule;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** How the settings send the blocks of copies and imports. */
 class TransferRuleTest {
   private static FakeRegions cluster(String... rules) {
-    Policy policy = TestPolicies.defaults(Set.of(NORTH, SOUTH));
+    EnginePolicy policy = TestPolicies.defaults(Set.of(NORTH, SOUTH));
     CatalogPolicy old = policy.catalog();
     List<TransferRule> transfers = Stream.of(rules).map(TransferRule.TYPE.parser()).toList();
     return new FakeRegions(
@@ -39,11 +39,11 @@ class TransferRuleTest {
                 transfers)));
   }
 
-  private static Transfer ofImport(FakeRegions cluster, AccountId account) {
+  private static TransferMode ofImport(FakeRegions cluster, AccountId account) {
     return cluster.creatingImport(account, "t-" + cluster.next(), Optional.empty()).transfer();
   }
 
-  private static Transfer ofCopy(FakeRegions cluster, AccountId account) {
+  private static TransferMode ofCopy(FakeRegions cluster, AccountId account) {
     Image image = cluster.image(account, "t-" + cluster.next(), Optional.empty(), 0);
     CopyJobId job =
         cluster.accepted(
@@ -58,18 +58,18 @@ class TransferRuleTest {
   void anAccountsRuleIsForItsCopiesAndItsImports() {
     FakeRegions cluster = cluster("acme=compact", "plain");
 
-    assertThat(ofImport(cluster, ACME)).isEqualTo(Transfer.COMPACT);
-    assertThat(ofCopy(cluster, ACME)).isEqualTo(Transfer.COMPACT);
-    assertThat(ofImport(cluster, BOLD)).isEqualTo(Transfer.PLAIN);
-    assertThat(ofCopy(cluster, BOLD)).isEqualTo(Transfer.PLAIN);
+    assertThat(ofImport(cluster, ACME)).isEqualTo(TransferMode.COMPACT);
+    assertThat(ofCopy(cluster, ACME)).isEqualTo(TransferMode.COMPACT);
+    assertThat(ofImport(cluster, BOLD)).isEqualTo(TransferMode.PLAIN);
+    assertThat(ofCopy(cluster, BOLD)).isEqualTo(TransferMode.PLAIN);
   }
 
   @Test
   void anImportStaysInItsRegion() {
     FakeRegions cluster = cluster(NORTH + ">" + SOUTH + "=compact", NORTH + ">" + NORTH + "=plain");
 
-    assertThat(ofImport(cluster, ACME)).isEqualTo(Transfer.PLAIN);
-    assertThat(ofCopy(cluster, ACME)).isEqualTo(Transfer.COMPACT);
+    assertThat(ofImport(cluster, ACME)).isEqualTo(TransferMode.PLAIN);
+    assertThat(ofCopy(cluster, ACME)).isEqualTo(TransferMode.COMPACT);
   }
 
   @Test
@@ -95,10 +95,10 @@ class TransferRuleTest {
     assertThat(Stream.of("web:1", "web:2", "web:3"))
         .map(name -> ImageReference.require(cluster.state, ACME, name).in(SOUTH))
         .map(image -> cluster.target(image.jobId(), SOUTH).transfer())
-        .containsExactly(Transfer.COMPACT, Transfer.COMPACT, Transfer.AUTO);
+        .containsExactly(TransferMode.COMPACT, TransferMode.COMPACT, TransferMode.AUTO);
     assertThat(Stream.of("web:1", "web:2", "web:3"))
         .map(name -> ImageReference.require(cluster.state, ACME, name).in(NORTH))
         .map(image -> cluster.target(image.jobId(), NORTH).transfer())
-        .containsExactly(Transfer.AUTO, Transfer.COMPACT, Transfer.AUTO);
+        .containsExactly(TransferMode.AUTO, TransferMode.COMPACT, TransferMode.AUTO);
   }
 }

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand.Replicate;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.decision.version.Replicator;
+import io.sealift.coordinator.decision.version.ReplicationReconciler;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -26,7 +26,7 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.RestoreJson;
 import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ class VersionRestoreTest {
   private void confirm() {
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
     int atOnce = web.latest();
-    web.pass(Replicator.PAUSE);
+    web.pass(ReplicationReconciler.PAUSE);
     assertThat(atOnce).as("the latest that sites get first").isEqualTo(web.latest());
   }
 
@@ -190,7 +190,11 @@ class VersionRestoreTest {
       web.stores.problems.put(
           id,
           new ManifestProblem(
-              id, FailureCode.KEY_NOT_FOUND, new Quotation("no key"), empty(), Optional.empty()));
+              id,
+              FailureCode.KEY_NOT_FOUND,
+              new UntrustedText("no key"),
+              empty(),
+              Optional.empty()));
     }
     restore();
     confirm();

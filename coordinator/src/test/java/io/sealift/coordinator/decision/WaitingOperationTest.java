@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
-import io.sealift.coordinator.decision.message.Directives;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.CatalogReader;
@@ -57,7 +57,7 @@ class WaitingOperationTest {
     CopyJobId id = rebuild().head().jobId();
     assertThat(waitingReason(id)).contains("region north-1 is offline");
 
-    agents.heard(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
+    agents.recordRegistration(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
 
     assertThat(waitingReason(id)).isEmpty();
   }
@@ -76,7 +76,7 @@ class WaitingOperationTest {
     assertThat(cluster.operation(id).state()).isEqualTo(OperationState.CANCELLED);
     assertThat(cluster.state.image(image.imageId())).contains(image);
     assertThat(cluster.state.task(task.head().taskId())).isEmpty();
-    assertThat(Rebuilding.mayDelete(cluster.state, NORTH)).isTrue();
+    assertThat(RebuildScheduler.mayDelete(cluster.state, NORTH)).isTrue();
   }
 
   @Test
@@ -87,7 +87,8 @@ class WaitingOperationTest {
     cluster.state.apply(
         operation.key(),
         operation.withKind(
-            Rebuilding.begun(Operation.Effect.ADD).withTally(RebuildTally.NONE.countAdded())));
+            RebuildScheduler.newRebuild(Operation.Effect.ADD)
+                .withTally(RebuildTally.NONE.countAdded())));
     assertThat(cluster.refusal(ACME, cancel)).contains("already added");
 
     cluster.state.apply(
@@ -140,17 +141,17 @@ class WaitingOperationTest {
     cluster.done(ACME, new Command.CancelOperation(id));
 
     cluster.pass(Duration.ofDays(2));
-    assertThat(Directives.expired(cluster.last)).doesNotContain(id);
+    assertThat(JobDirectiveFactory.expired(cluster.last)).doesNotContain(id);
 
     cluster.pass(Duration.ofDays(30));
-    assertThat(Directives.expired(cluster.last)).contains(id);
+    assertThat(JobDirectiveFactory.expired(cluster.last)).contains(id);
   }
 
   @Test
   void verificationsTakeTurnsAndLeaveSlotsForOtherWork() {
     Image image = cluster.image(0);
     cluster.agents(NORTH, 2, 2);
-    agents.heard(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
+    agents.recordRegistration(TestAgents.withVault("one", NORTH, Optional.empty(), NOW), NOW);
     CopyJobId first = verify(image);
     CopyJobId second = verify(image);
 

@@ -11,12 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Image;
@@ -24,11 +24,11 @@ import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
-import io.sealift.model.Right;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.message.TaskMessage;
@@ -130,8 +130,8 @@ class WithdrawnRightsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Retention.class)
-  void aSharedImageIsDeletedOnlyAfterItsSharesAndTheirCopiesHaveEnded(Retention snapshots) {
+  @EnumSource(SnapshotRetention.class)
+  void aSharedImageIsDeletedOnlyAfterItsSharesAndTheirCopiesHaveEnded(SnapshotRetention snapshots) {
     TargetCopy copy = boldsCopy();
     DeleteImage deletion = new DeleteImage(Optional.empty(), image.imageId().value(), snapshots);
 
@@ -141,7 +141,7 @@ class WithdrawnRightsTest {
 
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.CreateFailed.class);
     assertThat(cluster.last.rights())
-        .containsEntry(Right.image(image.imageId()), Changes.RightStatus.WITHDRAWN);
+        .containsEntry(AccessRight.image(image.imageId()), Changes.RightStatus.WITHDRAWN);
     assertThat(refusal(copy.jobId(), Action.RETRY)).startsWith("CONFLICT jobId: ");
   }
 
@@ -160,7 +160,7 @@ class WithdrawnRightsTest {
 
   @Test
   void aWaitingCopyDoesNotStartWhereTheRegionTakesEncryptedCopiesOnlyByNow() {
-    Policy policy = TestPolicies.withRunning(TestPolicies.defaults(Set.of(NORTH, SOUTH)), 1);
+    EnginePolicy policy = TestPolicies.withRunning(TestPolicies.defaults(Set.of(NORTH, SOUTH)), 1);
     begin(new FakeRegions(policy));
     TargetCopy first = cluster.creating(copy("one", image, to(SOUTH)), ACME);
     CopyJobId second =
@@ -192,7 +192,8 @@ class WithdrawnRightsTest {
 
     change("ak-bold", KeyChange.DISABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.RightStatus.WITHDRAWN));
+        .containsExactly(
+            Map.entry(AccessRight.accessKey("ak-bold"), Changes.RightStatus.WITHDRAWN));
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.Creating.class);
     change("ak-bold-2", KeyChange.DELETE);
 
@@ -202,7 +203,7 @@ class WithdrawnRightsTest {
         "account bold is disabled: it has no enabled access key");
     change("ak-bold", KeyChange.ENABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(Map.entry(Right.accessKey("ak-bold"), Changes.RightStatus.RESTORED));
+        .containsExactly(Map.entry(AccessRight.accessKey("ak-bold"), Changes.RightStatus.RESTORED));
   }
 
   @Test

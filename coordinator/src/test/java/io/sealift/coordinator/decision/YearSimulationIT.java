@@ -159,7 +159,7 @@ class YearSimulationIT {
             region ->
                 cluster
                     .decider()
-                    .agent(
+                    .agentRegistered(
                         TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
                         cluster.now));
     for (Site site : sites) {

@@ -41,7 +41,7 @@ class AddressPublisherTest {
 
   private AgentRegistered register(String id, RegionId region, int freeSlots) {
     AgentRegistered agent = TestAgents.agent(id, region, 4, freeSlots, now);
-    agents.heard(agent, now);
+    agents.recordRegistration(agent, now);
     return agent;
   }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.coordinator.account.LastUses;
+import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.RecordAuthenticator;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.audit.RecordedAudits;
@@ -74,7 +74,7 @@ final class BadRequestRecordTest {
                 TestPolicies.defaults(Set.of(new RegionId("south"), new RegionId("north"))),
                 new RandomIdSource(),
                 TestSigner.SIGNER.verifier()),
-            new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new LastUses()),
+            new RecordAuthenticator(sealer, Topics.COPY_REQUESTS, new AccessKeyUseTracker()),
             audits.audits(),
             () -> NOW,
             new EngineMetrics(new SimpleMeterRegistry()));

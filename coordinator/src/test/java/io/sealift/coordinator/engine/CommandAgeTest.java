@@ -89,7 +89,7 @@ class CommandAgeTest {
   void whatABrokerTakesLateIsNotCarriedOut() {
     CommandDeadline deadline = new CommandDeadline();
     assertThat(deadline.isKnown()).isFalse();
-    deadline.told(
+    deadline.updateBrokerTime(
         new RecordMetadata(
             new TopicPartition(Topics.COMMANDS, 0), 0, 0, NOW.toEpochMilli(), -1, -1));
     Headers headers = new RecordHeaders();

@@ -12,7 +12,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;
 import java.time.Duration;
@@ -31,10 +31,10 @@ class EngineMetricsTest {
     EngineMetrics metrics = new EngineMetrics(registry);
     Changes changes = new Changes(new ClusterState(), Instant.EPOCH);
     TargetCopy target = waiting();
-    changes.ensure(target);
-    changes.ensure(target.withState(new TargetState.Preflight(ASKED.plusSeconds(7))));
-    changes.ensure(target.withState(new TargetState.Creating(ASKED.plusSeconds(8))));
-    changes.ensure(target.withState(new TargetState.Available(ASKED.plusSeconds(30), 0)));
+    changes.putIfChanged(target);
+    changes.putIfChanged(target.withState(new TargetState.Preflight(ASKED.plusSeconds(7))));
+    changes.putIfChanged(target.withState(new TargetState.Creating(ASKED.plusSeconds(8))));
+    changes.putIfChanged(target.withState(new TargetState.Available(ASKED.plusSeconds(30), 0)));
 
     metrics.decided(changes, Duration.ofMillis(3));
 
@@ -70,7 +70,7 @@ class EngineMetricsTest {
         0,
         1,
         ASKED,
-        Transfer.AUTO,
+        TransferMode.AUTO,
         Optional.empty());
   }
 }

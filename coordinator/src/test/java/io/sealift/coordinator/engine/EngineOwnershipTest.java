@@ -10,7 +10,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.engine.JobJournal.Claimed;
+import io.sealift.coordinator.engine.JobJournal.ClaimResult;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -35,7 +35,7 @@ import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TicketSigner;
 import java.io.IOException;
@@ -81,8 +81,9 @@ class EngineOwnershipTest {
     int batches;
 
     @Override
-    public Claimed claim(String coordinatorId) {
-      return new Claimed(Generation.NONE.next(), state, new ReentrantLock(), JournalPosition.START);
+    public ClaimResult claim(String coordinatorId) {
+      return new ClaimResult(
+          Generation.NONE.next(), state, new ReentrantLock(), JournalPosition.START);
     }
 
     @Override
@@ -114,12 +115,12 @@ class EngineOwnershipTest {
         (known, headers, value, now) -> {
           throw new IllegalStateException("nobody has thought of this");
         };
-    EffectMessages effects =
-        new EffectMessages(
-            new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
+    OutboxMessageFactory effects =
+        new OutboxMessageFactory(
+            new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
             new TicketSigner("tk-1"),
             TestSigner.SIGNER,
-            new EffectMessages.Administrator() {
+            new OutboxMessageFactory.Administrator() {
               @Override
               public AccountId accountId() {
                 return ACCOUNT;
@@ -253,7 +254,7 @@ class EngineOwnershipTest {
         0,
         1,
         Instant.EPOCH,
-        Transfer.AUTO,
+        TransferMode.AUTO,
         Optional.empty());
   }
 
@@ -321,7 +322,7 @@ class EngineOwnershipTest {
             0,
             1,
             Instant.EPOCH,
-            Transfer.AUTO,
+            TransferMode.AUTO,
             Optional.empty());
     journal.state.apply(orphan.key(), orphan);
     command("c-1", "first");

@@ -55,12 +55,12 @@ class EngineTracesTest {
           + "\"targets\":[{\"region\":\"south\"}]}";
 
   private final ClusterState state = TestRegions.state(new RegionId("south"));
-  private final EffectMessages effects =
-      new EffectMessages(
-          new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
+  private final OutboxMessageFactory effects =
+      new OutboxMessageFactory(
+          new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
           new TicketSigner("tk-1"),
           TestSigner.SIGNER,
-          new EffectMessages.Administrator() {
+          new OutboxMessageFactory.Administrator() {
             @Override
             public AccountId accountId() {
               return ACCOUNT;
@@ -147,7 +147,7 @@ class EngineTracesTest {
     for (int second = 1; changes.tasks().isEmpty() && second <= 60; second++) {
       Instant later = NOW.plusSeconds(second);
       changes = new Changes(other, later);
-      successor.agent(agent(later), later);
+      successor.agentRegistered(agent(later), later);
       successor.advance(changes, later);
     }
     return published(changes);

@@ -22,7 +22,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -62,7 +62,7 @@ class HostileRecordsTest {
   private boolean changesKey(RegionId region, int revision, Instant at) {
     ReportMessage report =
         new ReportMessage.KeyChanged(
-            new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), region),
+            new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), region),
             new AttemptId("a-1"),
             new AgentId("agent-1"),
             new KeyDescription(

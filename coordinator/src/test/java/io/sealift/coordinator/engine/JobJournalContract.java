@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import java.util.Map;
@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
  * What every journal promises its owners. Each test begins with a journal that nobody has claimed.
  */
 public abstract class JobJournalContract {
-  private static final Garbage FIRST =
-      new Garbage(new RegionId("east"), new SnapshotId("s-first"), false);
-  private static final Garbage SECOND =
-      new Garbage(new RegionId("west"), new SnapshotId("s-second"), false);
+  private static final PendingSnapshotDeletion FIRST =
+      new PendingSnapshotDeletion(new RegionId("east"), new SnapshotId("s-first"), false);
+  private static final PendingSnapshotDeletion SECOND =
+      new PendingSnapshotDeletion(new RegionId("west"), new SnapshotId("s-second"), false);
 
   /** A new owner's access to the one journal of this test. */
   protected abstract JobJournal open();
@@ -31,7 +31,7 @@ public abstract class JobJournalContract {
   @Test
   void anEmptyJournalGivesTheFirstGenerationAndItsOwnClaim() throws Exception {
     try (JobJournal journal = open()) {
-      JobJournal.Claimed claimed = journal.claim("coordinator-1");
+      JobJournal.ClaimResult claimed = journal.claim("coordinator-1");
 
       assertThat(claimed.generation().number()).isEqualTo(1);
       assertThat(claimed.state().entities()).containsOnlyKeys(EngineClaim.KEY);
@@ -47,7 +47,7 @@ public abstract class JobJournalContract {
     }
 
     try (JobJournal next = open()) {
-      JobJournal.Claimed claimed = next.claim("coordinator-2");
+      JobJournal.ClaimResult claimed = next.claim("coordinator-2");
 
       assertThat(claimed.generation().number()).isEqualTo(2);
       assertThat(claimed.state().find(FIRST.key())).contains(FIRST);
@@ -81,7 +81,7 @@ public abstract class JobJournalContract {
     }
 
     try (JobJournal next = open()) {
-      JobJournal.Claimed claimed = next.claim("coordinator-3");
+      JobJournal.ClaimResult claimed = next.claim("coordinator-3");
       assertThat(claimed.generation().number()).isEqualTo(3);
       assertThat(claimed.state().find(FIRST.key())).isEmpty();
       assertThat(claimed.state().find(SECOND.key())).contains(SECOND);

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.Generation;
 import io.sealift.model.RegionId;
@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JournalFollowerTest {
-  private static final Garbage GARBAGE =
-      new Garbage(new RegionId("east"), new SnapshotId("s-1"), false);
+  private static final PendingSnapshotDeletion GARBAGE =
+      new PendingSnapshotDeletion(new RegionId("east"), new SnapshotId("s-1"), false);
 
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
@@ -112,7 +112,8 @@ class JournalFollowerTest {
 
   @Test
   void theViewShowsATransactionOnlyAfterItsEnd() {
-    Garbage second = new Garbage(GARBAGE.region(), new SnapshotId("s-2"), false);
+    PendingSnapshotDeletion second =
+        new PendingSnapshotDeletion(GARBAGE.region(), new SnapshotId("s-2"), false);
 
     follower.handle(record(1, GARBAGE.key(), JournalCodec.encode(GARBAGE)));
     follower.handledBefore(JOURNAL, offset);
@@ -156,8 +157,10 @@ class JournalFollowerTest {
 
   @Test
   void anEntityWhoseTombstoneKafkaHasRemovedIsGoneAfterTheSecondReading() throws Exception {
-    Garbage kept = new Garbage(GARBAGE.region(), new SnapshotId("s-2"), false);
-    Garbage added = new Garbage(GARBAGE.region(), new SnapshotId("s-3"), false);
+    PendingSnapshotDeletion kept =
+        new PendingSnapshotDeletion(GARBAGE.region(), new SnapshotId("s-2"), false);
+    PendingSnapshotDeletion added =
+        new PendingSnapshotDeletion(GARBAGE.region(), new SnapshotId("s-3"), false);
     read(1, GARBAGE);
     read(1, kept);
 

@@ -26,7 +26,7 @@ public final class MemoryJournal {
   private record Entry(String key, Optional<Entity> entity, Generation writer) {}
 
   private final List<Entry> log = new ArrayList<>();
-  private final GenerationGate reader = new GenerationGate();
+  private final GenerationFence reader = new GenerationFence();
   private final Consumer<Map<String, Optional<Entity>>> observer;
   private int lastClaim;
 
@@ -48,7 +48,7 @@ public final class MemoryJournal {
   /** The state of a coordinator that follows the journal. */
   public static final class Follower {
     private final ClusterState state = new ClusterState();
-    private final GenerationGate gate = new GenerationGate();
+    private final GenerationFence gate = new GenerationFence();
     private final Set<String> ignored = new TreeSet<>();
     private int position;
 
@@ -74,7 +74,7 @@ public final class MemoryJournal {
   }
 
   /** Takes ownership, after reading what the coordinator has not read yet. */
-  public JobJournal.Claimed claim(String coordinatorId, Instant now, Follower follower) {
+  public JobJournal.ClaimResult claim(String coordinatorId, Instant now, Follower follower) {
     log.subList(follower.position, log.size())
         .forEach(entry -> follower.read(entry, entry.entity()));
     ClusterState state = follower.state;
@@ -87,7 +87,8 @@ public final class MemoryJournal {
     follower.position = log.size();
     land(generation, records);
     state.apply(claim.key(), claim);
-    return new JobJournal.Claimed(generation, state, new ReentrantLock(), JournalPosition.START);
+    return new JobJournal.ClaimResult(
+        generation, state, new ReentrantLock(), JournalPosition.START);
   }
 
   /** In which order the last records of all keys are read again. */
@@ -103,7 +104,7 @@ public final class MemoryJournal {
   /** The state that a reader of all records so far would have. */
   public ClusterState replayed(Order order) {
     Map<String, Entry> last = new LinkedHashMap<>();
-    GenerationGate gate = new GenerationGate();
+    GenerationFence gate = new GenerationFence();
     ClusterState state = new ClusterState();
     for (Entry entry : log) {
       if (gate.accepts(entry.writer(), entry.entity())) {

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.engine;
 
-import io.sealift.coordinator.engine.JobJournal.Claimed;
+import io.sealift.coordinator.engine.JobJournal.ClaimResult;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.Generation;
 import java.io.IOException;
@@ -21,8 +21,8 @@ class MemoryJournalTest extends JobJournalContract {
     private Generation generation = Generation.NONE;
 
     @Override
-    public Claimed claim(String coordinatorId) {
-      Claimed claimed =
+    public ClaimResult claim(String coordinatorId) {
+      ClaimResult claimed =
           journal.claim(
               coordinatorId, Instant.EPOCH, journal.follow(MemoryJournal.Reading.COMPACTED_BYTES));
       generation = claimed.generation();

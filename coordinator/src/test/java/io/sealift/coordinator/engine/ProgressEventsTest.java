@@ -14,7 +14,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JobEventMessage;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class ProgressEventsTest {
               0,
               1,
               START,
-              Transfer.AUTO,
+              TransferMode.AUTO,
               Optional.empty());
       state.apply(target.key(), target);
     }

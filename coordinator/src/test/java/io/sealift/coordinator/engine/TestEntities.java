@@ -7,12 +7,12 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.ResourceGroup;
@@ -44,8 +44,8 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.OperationState;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
@@ -54,7 +54,7 @@ import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.WrappedKey;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -107,7 +107,7 @@ final class TestEntities {
     targets().forEach((name, state) -> all.put("target-" + name, target(state)));
     all.put("target-history", new TargetHistory(JOB, SOUTH, List.copyOf(targets().values())));
     all.putAll(TestTasks.all());
-    all.put("garbage", new Garbage(SOUTH, TARGET, false));
+    all.put("garbage", new PendingSnapshotDeletion(SOUTH, TARGET, false));
     all.putAll(TestRecovery.all());
     all.putAll(TestVersions.all());
     all.put(
@@ -134,7 +134,7 @@ final class TestEntities {
         new CommandOutcome(
             "c-2",
             Optional.empty(),
-            Optional.of(Refusal.of(Reason.TOKEN_REUSED, "requestToken", JOB)),
+            Optional.of(Refusal.of(RefusalReason.TOKEN_REUSED, "requestToken", JOB)),
             AT));
     profiles(all);
     return all;
@@ -338,7 +338,7 @@ final class TestEntities {
         3,
         2,
         AT,
-        Transfer.AUTO,
+        TransferMode.AUTO,
         Optional.empty());
   }
 

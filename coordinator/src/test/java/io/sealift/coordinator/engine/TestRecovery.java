@@ -4,15 +4,16 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.BackupSigners;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.EndedTerms;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
-import io.sealift.coordinator.state.HeldName;
+import io.sealift.coordinator.state.HighestUsedVersion;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.Mismatch;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.RebuildTally;
@@ -25,11 +26,10 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.StoreKeys;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
-import io.sealift.coordinator.state.UsedNumber;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
@@ -45,7 +45,7 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.WeeklyHours;
@@ -69,7 +69,7 @@ final class TestRecovery {
               1,
               2,
               3,
-              new RebuildTally.Lost(5, SOME),
+              new RebuildTally.LostSnapshots(5, SOME),
               1,
               List.of("what is left alone"),
               4),
@@ -91,7 +91,8 @@ final class TestRecovery {
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
     all.put("journal-revision", new JournalRevision("second", 42));
     all.put("ended-terms", new EndedTerms(List.of(new JournalHistory.Term("first", 40))));
-    all.put("used-number", new UsedNumber(new NameId(new AccountId("acme"), "web"), 7));
+    all.put(
+        "used-number", new HighestUsedVersion(new ImageNameId(new AccountId("acme"), "web"), 7));
     all.put(
         "restore",
         new Restore(TestEntities.AT, List.of(TestEntities.SOUTH), false, 7, Optional.empty()));
@@ -104,14 +105,15 @@ final class TestRecovery {
             Optional.of(
                 new KeyRingRecord.Problem(
                     KeyRingCondition.OUTDATED, new AgentId("south-1"), "it lacks keys")),
-            new StoreKeys(
-                List.of(new StoreKeys.Needed(new KeyId("key-1"), 2, new SnapshotId("s-1"))),
+            new MissingStoreKeys(
+                List.of(
+                    new MissingStoreKeys.NeededKey(new KeyId("key-1"), 2, new SnapshotId("s-1"))),
                 List.of(new KeyId("key-2")))));
     all.put(
         "backup-signers",
         new BackupSigners(TestEntities.SOUTH, Map.of("kr-1", "MCowBQYDK2VwAyEA")));
     AccountId account = new AccountId("acme");
-    all.put("suspended-access-key", new Suspended.AccessKey(account, "LTAI1"));
+    all.put("suspended-access-key", new SuspendedRight.AccessKey(account, "LTAI1"));
     all.put(
         "share-of-image",
         new Share("a2", Share.Subject.of(new ImageId("m-1")), account, TestEntities.AT));
@@ -125,18 +127,19 @@ final class TestRecovery {
             86_400,
             50 << 20,
             Optional.of(pass),
-            Optional.of(new Scrub.Ended(TestEntities.AT, TestEntities.AT, 1))));
+            Optional.of(new Scrub.FinishedPass(TestEntities.AT, TestEntities.AT, 1))));
     all.put(
         "repair",
         new Repair(new SnapshotId("s-1"), new CopyJobId("j-1"), List.of(new SnapshotId("s-2")), 1));
     all.put(
         "mismatch",
-        new Mismatch(
+        new DigestMismatch(
             new SnapshotId("s-1"),
-            Mismatch.Reporter.ofRegion(account, TestEntities.SOUTH),
+            DigestMismatch.Reporter.ofRegion(account, TestEntities.SOUTH),
             TestEntities.AT));
     addAccessKeys(all, account);
-    all.put("held-name", new HeldName(new NameId(account, "web"), TestEntities.AT));
+    all.put(
+        "held-name", new UnconfirmedImageName(new ImageNameId(account, "web"), TestEntities.AT));
     all.put("unknown-store", new UnknownStore(TestEntities.SOUTH));
     all.put(
         "unread-snapshots",
@@ -157,7 +160,7 @@ final class TestRecovery {
         new Problem(
             "NO_AGENT",
             "south",
-            Open.of(Problem.Severity.NEEDS_PERSON),
+            OpenEnum.of(Problem.Severity.NEEDS_PERSON),
             "south is offline",
             Optional.of("Its hosts still read."),
             TestEntities.AT,
@@ -215,7 +218,7 @@ final class TestRecovery {
         "region",
         new Region(south, 2, Region.Status.ADDED, Optional.of(Instant.EPOCH)),
         "suspended-region",
-        new Suspended.OfRegion(south),
+        new SuspendedRight.SuspendedRegion(south),
         "region-rate",
         new RegionRate(south, Optional.of(65_536L), 2),
         "region-settings",

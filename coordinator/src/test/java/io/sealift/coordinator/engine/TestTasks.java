@@ -37,7 +37,7 @@ final class TestTasks {
     all.put(
         "task-held-up",
         task(new CopyTask.Segment(TARGET, 3))
-            .heldUp(
+            .blockedBy(
                 new CopyTask.Outage(FailureCode.SOURCE_UNREACHABLE, "it does not answer", AT), AT));
     all.put("task-failed-late", task(new CopyTask.Operate()).afterFailure(4096));
     return all;

@@ -1,14 +1,14 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Hold;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AccountId;
@@ -23,7 +23,7 @@ import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.publisher.PublisherKey;
 import io.sealift.security.publisher.PublisherSignature;
 import java.time.LocalDate;
@@ -34,12 +34,12 @@ import java.util.UUID;
 
 /** The records about versions and rules, by the name of their golden files. */
 final class TestVersions {
-  private static final NameId WEB = new NameId(new AccountId("acme"), "web");
+  private static final ImageNameId WEB = new ImageNameId(new AccountId("acme"), "web");
 
   private TestVersions() {}
 
-  private static Follower follower() {
-    return new Follower(
+  private static FollowingHost follower() {
+    return new FollowingHost(
         WEB,
         WEB.account(),
         new FollowApi.HostReport(
@@ -65,7 +65,7 @@ final class TestVersions {
         Optional.of(3_600L),
         86_400,
         true,
-        Optional.of(Transfer.COMPACT),
+        Optional.of(TransferMode.COMPACT),
         List.of(new PublisherKey("SHA256:abc", "ssh-ed25519 AAAA", Optional.of("ci@build"))),
         List.of(new RegionId("lab")));
   }
@@ -97,21 +97,21 @@ final class TestVersions {
         "share",
         share,
         "suspended-share",
-        new Suspended.OfShare(share),
+        new SuspendedRight.SuspendedShare(share),
         "name",
         new NameRecord(
             WEB,
             7,
             Optional.of(rule()),
             List.of(
-                new NameRecord.Withdrawn(
+                new NameRecord.WithdrawnBuild(
                     6,
                     new Build(
                         ImageDigest.of(List.of(TestDigests.of("web"))),
                         Optional.of("UEFI"),
                         Optional.of("arm64"),
                         Optional.of("Debian")))),
-            Optional.of(new NameRecord.Decided(1_767_225_600, 7))),
+            Optional.of(new NameRecord.DecisionCounter(1_767_225_600, 7))),
         "name-without-rule",
         new NameRecord(WEB, 7, Optional.empty(), List.of(), Optional.empty()),
         "image-version",

@@ -34,8 +34,8 @@ import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StageTimes;
-import io.sealift.protocol.message.TaskHead;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.runtime.telemetry.SiteMetricNames;
 import io.sealift.runtime.telemetry.TargetMetricNames;
@@ -69,7 +69,7 @@ class ClusterGaugesTest {
 
   @Test
   void aRegionWithoutAgentsIsSeen() {
-    agents.heard(agent("agent-1"), NOW);
+    agents.recordRegistration(agent("agent-1"), NOW);
 
     gauges.refresh(NOW, List.of(), List.of());
     assertThat(value(MetricNames.AGENTS, "region", "east", "state", "alive")).isEqualTo(1);
@@ -232,14 +232,14 @@ class ClusterGaugesTest {
         0,
         1,
         NOW,
-        Transfer.AUTO,
+        TransferMode.AUTO,
         Optional.empty());
   }
 
   private static SegmentSealed sealed(StageTimes times) {
     AttemptId attempt = new AttemptId("a-1");
     return new SegmentSealed(
-        new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST),
+        new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST),
         attempt,
         new AgentId("east-1"),
         new SnapshotId("s-1"),

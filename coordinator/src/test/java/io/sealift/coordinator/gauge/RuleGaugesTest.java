@@ -6,10 +6,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.RuleScan;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.query.IncrementalRuleScanner;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.ReplicationRule;
@@ -56,10 +56,10 @@ class RuleGaugesTest {
   private final ClusterGauges gauges =
       new ClusterGauges(view, new LiveAgents(), new ProgressAggregator(), registry);
 
-  private NameId rule(String name, Optional<ReplicationRule> rule) {
+  private ImageNameId rule(String name, Optional<ReplicationRule> rule) {
     NameRecord named =
         new NameRecord(
-            new NameId(new AccountId("alice"), name), 0, rule, List.of(), Optional.empty());
+            new ImageNameId(new AccountId("alice"), name), 0, rule, List.of(), Optional.empty());
     view.apply(named.key(), named);
     return named.id();
   }
@@ -90,7 +90,7 @@ class RuleGaugesTest {
 
   @Test
   void aRegionLagsByTheOldestKeptVersionThatItLacks() {
-    NameId web = rule("web", Optional.of(KEEP_TWO));
+    ImageNameId web = rule("web", Optional.of(KEEP_TWO));
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
     image(web.version(3), EAST, 300);
@@ -121,15 +121,15 @@ class RuleGaugesTest {
 
   @Test
   void manyRulesAreCountedOverSeveralRefreshes() {
-    for (int i = 0; i < RuleScan.AT_ONCE; i++) {
+    for (int i = 0; i < IncrementalRuleScanner.AT_ONCE; i++) {
       image(rule("web" + i, Optional.of(KEEP_TWO)).version(1), EAST, 60);
     }
 
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(behindAndLag(WEST).get(0)).isLessThan(RuleScan.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isLessThan(IncrementalRuleScanner.AT_ONCE);
 
     gauges.refresh(NOW, List.of(), List.of());
-    assertThat(behindAndLag(WEST).get(0)).isEqualTo(RuleScan.AT_ONCE);
+    assertThat(behindAndLag(WEST).get(0)).isEqualTo(IncrementalRuleScanner.AT_ONCE);
     assertThat(missing()).as("the named cases").hasSize(200);
   }
 
@@ -146,7 +146,7 @@ class RuleGaugesTest {
 
   @Test
   void aRegionIsNamedSinceTheFirstVersionThatItMissedAndUntilItHasTheLatest() {
-    NameId web = rule("web", Optional.of(KEEP_TWO));
+    ImageNameId web = rule("web", Optional.of(KEEP_TWO));
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
     assertThat(missing()).containsExactly("west//web/2 900");
@@ -157,7 +157,7 @@ class RuleGaugesTest {
 
   @Test
   void aHostIsNamedOnceAlsoWithoutARuleAndAfterARollback() {
-    NameId web = rule("web", Optional.empty());
+    ImageNameId web = rule("web", Optional.empty());
     image(web.version(1), EAST, 900);
     image(web.version(2), EAST, 600);
     NameRecord rolledBack =
@@ -173,7 +173,7 @@ class RuleGaugesTest {
         .isEqualTo(2);
   }
 
-  private void host(NameId image, String name, String entry, int version) {
+  private void host(ImageNameId image, String name, String entry, int version) {
     Map<String, Object> report =
         Map.of(
             "image",
@@ -188,8 +188,8 @@ class RuleGaugesTest {
             version,
             "hasTimer",
             true);
-    Follower host =
-        new Follower(
+    FollowingHost host =
+        new FollowingHost(
             image,
             image.account(),
             StrictJson.mapper().convertValue(report, FollowApi.HostReport.class),
@@ -199,7 +199,7 @@ class RuleGaugesTest {
 
   @Test
   void anAbsentRegionIsNamedIfItHasMissedARollback() {
-    NameId web = rule("web", Optional.of(KEEP_TWO));
+    ImageNameId web = rule("web", Optional.of(KEEP_TWO));
     for (RegionId region : List.of(EAST, WEST)) {
       image(web.version(1), region, 900);
       image(web.version(2), region, 600);

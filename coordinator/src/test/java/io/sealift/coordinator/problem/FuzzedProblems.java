@@ -29,6 +29,6 @@ public final class FuzzedProblems {
     ClusterChecks.clocks(state, regions.agents(), now, found);
 
     found.forEach(finding -> finding.since(now));
-    return Causes.fold(found, Identity.NOBODY);
+    return RootCauses.fold(found, Identity.NOBODY);
   }
 }

@@ -10,7 +10,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;
-import io.sealift.net.kafka.AgentListener;
+import io.sealift.net.kafka.AgentRegistrationListener;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -18,7 +18,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptsRunning;
 import io.sealift.protocol.message.ReportMessage.RunningAttempt;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -70,7 +70,8 @@ final class FeedsTest {
 
   @Test
   void anAgentWhoseClockIsWrongIsHeardWhenItSpeaks() {
-    AgentListener consumer = new AgentListener(agents, () -> now, () -> now);
+    AgentRegistrationListener consumer =
+        new AgentRegistrationListener(agents, () -> now, () -> now);
     for (Duration error : List.of(Duration.ofHours(-3), Duration.ofHours(3))) {
       now = now.plusSeconds(100);
       assertThat(agents.aliveIn(EAST, now)).isEmpty();
@@ -81,7 +82,8 @@ final class FeedsTest {
 
   @Test
   void whatWasInTheTopicBeforeIsAsOldAsItSays() {
-    AgentListener consumer = new AgentListener(agents, () -> now, () -> now);
+    AgentRegistrationListener consumer =
+        new AgentRegistrationListener(agents, () -> now, () -> now);
     consumer.readingFrom(Map.of(new TopicPartition(AGENTS, 0), 1L));
 
     consumer.handle(record(AGENTS, "east-1", agent(), NOW.minusSeconds(60)));
@@ -94,7 +96,8 @@ final class FeedsTest {
 
   @Test
   void aTombstoneRemovesAnAgentAndNonsenseIsSkipped() {
-    AgentListener consumer = new AgentListener(agents, () -> now, () -> now);
+    AgentRegistrationListener consumer =
+        new AgentRegistrationListener(agents, () -> now, () -> now);
     consumer.handle(record(AGENTS, "east-1", agent(), NOW));
     consumer.handle(record(AGENTS, "east-1", "nonsense".getBytes(UTF_8), NOW));
     consumer.handle(record(AGENTS, "NO ID", null, NOW));
@@ -106,7 +109,8 @@ final class FeedsTest {
   @Test
   void whatAgentsSayOfAnotherRegionIsSkipped() {
     RegionId west = new RegionId("west");
-    AgentListener registrations = new AgentListener(agents, () -> now, () -> now);
+    AgentRegistrationListener registrations =
+        new AgentRegistrationListener(agents, () -> now, () -> now);
     registrations.handle(record(AGENTS, "east-1", agent(), NOW));
 
     registrations.handle(record(Topics.agents(west), "east-2", agent(), NOW));
@@ -136,7 +140,8 @@ final class FeedsTest {
   @ParameterizedTest
   @ValueSource(longs = {1, -3600})
   void aRegionThatRunsWildIsCutOffWhileItDoesAndTheOthersAreHeard(long nextSecond) {
-    AgentListener consumer = new AgentListener(agents, () -> now, () -> now);
+    AgentRegistrationListener consumer =
+        new AgentRegistrationListener(agents, () -> now, () -> now);
     for (int i = 0; i < 100_000; i++) {
       consumer.handle(record(AGENTS, "other", null, now));
     }
@@ -157,13 +162,13 @@ final class FeedsTest {
   @Test
   void targetsThatNobodyKnowsTakeNoMoreThanTheirRoom() {
     for (int i = 0; i < 150_000; i++) {
-      TaskHead head = new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-" + i), EAST);
+      TaskHeader head = new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-" + i), EAST);
       aggregator.accept(running(head, "east-1"), now);
     }
     assertThat(aggregator.size()).isEqualTo(10_000);
 
     RegionId west = new RegionId("west");
-    TaskHead honest = new TaskHead(new TaskId("t-2"), 1, new CopyJobId("j-1"), west);
+    TaskHeader honest = new TaskHeader(new TaskId("t-2"), 1, new CopyJobId("j-1"), west);
     aggregator.accept(
         new AttemptsRunning(
             new AgentId("west-1"),
@@ -174,7 +179,7 @@ final class FeedsTest {
 
     aggregator.sweep(state, now.plusSeconds(600));
     aggregator.accept(
-        running(new TaskHead(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST), "east-1"), now);
+        running(new TaskHeader(new TaskId("t-1"), 1, new CopyJobId("j-1"), EAST), "east-1"), now);
     assertThat(aggregator.size()).isOne();
   }
 
@@ -183,11 +188,11 @@ final class FeedsTest {
   }
 
   private static byte[] running(String job, String agent) {
-    TaskHead head = new TaskHead(new TaskId("t-1"), 1, new CopyJobId(job), EAST);
+    TaskHeader head = new TaskHeader(new TaskId("t-1"), 1, new CopyJobId(job), EAST);
     return JsonMessageCodec.of(ReportMessage.class).encode(running(head, agent));
   }
 
-  private static AttemptsRunning running(TaskHead head, String agent) {
+  private static AttemptsRunning running(TaskHeader head, String agent) {
     return new AttemptsRunning(
         new AgentId(agent), EAST, List.of(new RunningAttempt(head, new AttemptId("a-1"), 1)));
   }

@@ -27,7 +27,7 @@ class IdClaimsTest {
 
   private void register() {
     now = now.plusMillis(1);
-    agents.heard(TestAgents.agent(ID.value(), EAST, 1, 1, now), now);
+    agents.recordRegistration(TestAgents.agent(ID.value(), EAST, 1, 1, now), now);
   }
 
   private Optional<ClaimAnswered> claim(String machine, Optional<Endpoint> heldAt) {

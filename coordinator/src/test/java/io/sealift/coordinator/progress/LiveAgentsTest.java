@@ -24,20 +24,20 @@ final class LiveAgentsTest {
 
   @Test
   void anAgentIsAliveForEightSecondsAfterItsLastWord() {
-    agents.heard(agent("east-1", EAST, 1), NOW);
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW);
     assertThat(agents.aliveIn(EAST, NOW.plusSeconds(8))).hasSize(1);
     assertThat(agents.aliveIn(EAST, NOW.plusSeconds(9))).isEmpty();
-    agents.heard(agent("east-1", EAST, 1), NOW.plusSeconds(5));
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW.plusSeconds(5));
     assertThat(agents.aliveIn(EAST, NOW.plusSeconds(9))).hasSize(1);
     assertThat(agents.all()).hasSize(1);
   }
 
   @Test
   void aClockThatIsSetBackKeepsNoDeadAgentAlive() {
-    agents.heard(agent("east-1", EAST, 3), NOW);
+    agents.recordRegistration(agent("east-1", EAST, 3), NOW);
     Instant setBack = NOW.minus(Duration.ofHours(1));
     assertThat(agents.aliveIn(EAST, setBack)).isEmpty();
-    agents.heard(agent("east-1", EAST, 1), setBack);
+    agents.recordRegistration(agent("east-1", EAST, 1), setBack);
     assertThat(agents.aliveIn(EAST, setBack))
         .extracting(AgentRegistered::freeSlots)
         .containsExactly(1);
@@ -45,7 +45,7 @@ final class LiveAgentsTest {
 
   @Test
   void anAgentThatLeftIsGone() {
-    agents.heard(agent("east-1", EAST, 1), NOW);
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW);
     agents.left(new AgentName(EAST, new AgentId("east-1")));
     assertThat(agents.all()).isEmpty();
     assertThat(agents.isAlive(new AgentName(EAST, new AgentId("east-1")), NOW)).isFalse();
@@ -53,8 +53,8 @@ final class LiveAgentsTest {
 
   @Test
   void twoRegionsMayHaveAgentsOfTheSameId() {
-    agents.heard(agent("agent-1", EAST, 1), NOW);
-    agents.heard(agent("agent-1", WEST, 2), NOW);
+    agents.recordRegistration(agent("agent-1", EAST, 1), NOW);
+    agents.recordRegistration(agent("agent-1", WEST, 2), NOW);
     assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(EAST, WEST);
     agents.left(new AgentName(WEST, new AgentId("agent-1")));
     assertThat(agents.aliveIn(EAST, NOW)).hasSize(1);
@@ -63,11 +63,11 @@ final class LiveAgentsTest {
 
   @Test
   void aTransferGoesToTheIdlestLiveAgentOfItsRegion() {
-    agents.heard(agent("east-1", EAST, 1), NOW);
-    agents.heard(agent("east-2", EAST, 3), NOW);
-    agents.heard(agent("east-3", EAST, 3), NOW);
-    agents.heard(agent("east-4", EAST, 4), NOW.minusSeconds(60));
-    agents.heard(agent("west-1", WEST, 4), NOW);
+    agents.recordRegistration(agent("east-1", EAST, 1), NOW);
+    agents.recordRegistration(agent("east-2", EAST, 3), NOW);
+    agents.recordRegistration(agent("east-3", EAST, 3), NOW);
+    agents.recordRegistration(agent("east-4", EAST, 4), NOW.minusSeconds(60));
+    agents.recordRegistration(agent("west-1", WEST, 4), NOW);
     assertThat(agents.pickForTransfer(EAST, NOW).orElseThrow().agentId())
         .isEqualTo(new AgentId("east-2"));
     assertThat(agents.pickForTransfer(new RegionId("north"), NOW)).isEmpty();
@@ -78,7 +78,7 @@ final class LiveAgentsTest {
   void aRegionIsAwayAMinuteAfterItsLastAgent() {
     RegionId region = new RegionId("far");
     AgentRegistered only = TestAgents.agent("far-1", region, 1, 1, Instant.EPOCH);
-    agents.heard(only, Instant.EPOCH);
+    agents.recordRegistration(only, Instant.EPOCH);
     agents.left(only.name());
 
     assertThat(agents.isAway(region, Instant.EPOCH.plusSeconds(60))).isFalse();

@@ -24,8 +24,8 @@ import io.sealift.protocol.message.ReportMessage.AttemptsRunning;
 import io.sealift.protocol.message.ReportMessage.RunningAttempt;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.protocol.message.TaskHead;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -102,7 +102,7 @@ abstract class OneTarget {
         0,
         1,
         NOW,
-        Transfer.AUTO,
+        TransferMode.AUTO,
         Optional.empty());
   }
 
@@ -115,11 +115,11 @@ abstract class OneTarget {
         segment, new AttemptId(attempt), 1, plainBytes(), SEGMENT_BYTES, "0".repeat(64));
   }
 
-  static TaskHead head(int segment) {
-    return new TaskHead(new TaskId("t-" + segment), 1, JOB, EAST);
+  static TaskHeader head(int segment) {
+    return new TaskHeader(new TaskId("t-" + segment), 1, JOB, EAST);
   }
 
-  static AttemptsRunning running(TaskHead head, String attempt, long bytes) {
+  static AttemptsRunning running(TaskHeader head, String attempt, long bytes) {
     return new AttemptsRunning(
         AGENT, EAST, List.of(new RunningAttempt(head, new AttemptId(attempt), bytes)));
   }

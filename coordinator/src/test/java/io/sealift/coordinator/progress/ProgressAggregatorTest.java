@@ -16,7 +16,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -215,7 +215,7 @@ final class ProgressAggregatorTest extends OneTarget {
     dispatch(0);
     say(running(0, "a-1", 1000, NOW));
     for (int job = 0; job < 100; job++) {
-      TaskHead head = new TaskHead(new TaskId("t-x"), 1, new CopyJobId("j-other" + job), EAST);
+      TaskHeader head = new TaskHeader(new TaskId("t-x"), 1, new CopyJobId("j-other" + job), EAST);
       say(new Said(running(head, "a-1", 1), NOW));
     }
     aggregator.sweep(state, NOW.plusSeconds(60));

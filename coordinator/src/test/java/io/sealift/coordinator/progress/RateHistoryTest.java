@@ -2,7 +2,7 @@ package io.sealift.coordinator.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.progress.TargetTrace.Rates;
+import io.sealift.coordinator.progress.TargetStatistics.Rates;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -27,7 +27,7 @@ class RollCallsTest {
   }
 
   private List<RegionId> due(int second) {
-    return agents.callNeeded(state, at(second));
+    return agents.dueRollCalls(state, at(second));
   }
 
   private Optional<ClaimAnswered> claim(int second) {
@@ -38,7 +38,7 @@ class RollCallsTest {
 
   @BeforeEach
   void rest() {
-    agents.heard(BUSY.withResting(true), at(0));
+    agents.recordRegistration(BUSY.withResting(true), at(0));
   }
 
   @Test
@@ -66,7 +66,7 @@ class RollCallsTest {
     assertThat(claim(30)).isEmpty();
     assertThat(due(30)).containsExactly(EAST);
 
-    agents.heard(BUSY, at(31));
+    agents.recordRegistration(BUSY, at(31));
 
     assertThat(claim(32).orElseThrow().heldAt()).contains(BUSY.controlEndpoint());
     assertThat(due(32)).isEmpty();
@@ -74,7 +74,7 @@ class RollCallsTest {
 
   @Test
   void aSiteThatConfirmsNoViewIsCalledAndThenGone() {
-    agents.views().wants(EAST, "new", at(10));
+    agents.views().setDesiredView(EAST, "new", at(10));
 
     assertThat(due(11)).isEmpty();
     assertThat(due(21)).containsExactly(EAST);
@@ -93,7 +93,7 @@ class RollCallsTest {
     agents.engineClaimed(at(5));
 
     assertThat(due(5)).containsExactly(EAST);
-    agents.heard(BUSY.withResting(true), at(130));
+    agents.recordRegistration(BUSY.withResting(true), at(130));
     assertThat(due(131)).isEmpty();
   }
 }

@@ -126,7 +126,7 @@ class PageCostTest {
     return threads.getCurrentThreadAllocatedBytes() - before;
   }
 
-  private <T> List<T> cheap(Supplier<ListPage.Part<T>> page, int total) {
+  private <T> List<T> cheap(Supplier<ListPage.Slice<T>> page, int total) {
     IntStream.range(0, 50).forEach(this::add);
     long amongFew = bytesOf(page);
     IntStream.range(50, MANY).forEach(this::add);

@@ -3,7 +3,7 @@ package io.sealift.coordinator.rules;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -17,13 +17,13 @@ class FieldRulesTest {
   void noTextSteersATerminalOrAPage(String hostile) {
     assertThatThrownBy(() -> FieldRules.description("description", Optional.of(hostile)))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("description: " + ForeignText.REFUSAL);
+        .hasMessageContaining("description: " + TextSanitizer.REFUSAL);
     assertThatThrownBy(() -> FieldRules.newTags("tags", Map.of(hostile, "1")))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("tags key: " + ForeignText.REFUSAL);
+        .hasMessageContaining("tags key: " + TextSanitizer.REFUSAL);
     assertThatThrownBy(() -> FieldRules.newTags("tags", Map.of("k", hostile)))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("tags value: " + ForeignText.REFUSAL);
+        .hasMessageContaining("tags value: " + TextSanitizer.REFUSAL);
     assertThatThrownBy(() -> FieldRules.name("name", hostile)).isInstanceOf(RefusedException.class);
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.config.ConfigType;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ class TransferRuleTest {
     "web, south, north, FULL",
   })
   void theFirstRuleThatFitsACopyCounts(
-      AccountId account, RegionId from, RegionId to, Transfer expected) {
+      AccountId account, RegionId from, RegionId to, TransferMode expected) {
     CatalogPolicy policy =
         new CatalogPolicy(
             TagInheritance.INHERITED,
@@ -39,7 +39,7 @@ class TransferRuleTest {
 
   @ParameterizedTest
   @CsvSource({"plain, AUTO", "plain, COMPACT", "full, PLAIN"})
-  void aRequestCannotShowMoreThanTheSetting(String setting, Transfer wanted) {
+  void aRequestCannotShowMoreThanTheSetting(String setting, TransferMode wanted) {
     RegionId north = new RegionId("north");
     AccountId acme = new AccountId("acme");
     CatalogPolicy policy =
@@ -53,7 +53,7 @@ class TransferRuleTest {
 
     assertThatThrownBy(() -> policy.transfer(acme, north, north, Optional.of(wanted)))
         .hasMessageContaining("copy.transfer allows only");
-    assertThat(policy.transfer(acme, north, north, Optional.of(Transfer.FULL)))
-        .isEqualTo(Transfer.FULL);
+    assertThat(policy.transfer(acme, north, north, Optional.of(TransferMode.FULL)))
+        .isEqualTo(TransferMode.FULL);
   }
 }

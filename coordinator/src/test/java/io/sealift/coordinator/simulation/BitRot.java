@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
@@ -124,9 +124,9 @@ final class BitRot {
       } else if (record.orElse(null) instanceof Image image && image.isFinished()) {
         Optional.ofNullable(finished.put(image.imageId(), image))
             .ifPresent(before -> checkSwaps(before, image));
-      } else if (record.orElse(null) instanceof Garbage garbage) {
+      } else if (record.orElse(null) instanceof PendingSnapshotDeletion garbage) {
         assertThat(
-                view.images().madeOf(garbage.snapshotId()).stream()
+                view.images().usingSnapshot(garbage.snapshotId()).stream()
                     .flatMap(id -> view.image(id).stream()))
             .as("images that lose a disk")
             .noneMatch(Image::isFinished);

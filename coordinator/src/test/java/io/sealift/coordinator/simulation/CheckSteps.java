@@ -1,10 +1,10 @@
 package io.sealift.coordinator.simulation;
 
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotProblem;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,8 @@ record CheckSteps(Cluster cluster, SimulatedAgent agent) {
           attempt -> {
             if (!isIntact(check)) {
               problems.add(
-                  new SnapshotProblem(check.snapshotId(), true, new Quotation("it was altered")));
+                  new SnapshotProblem(
+                      check.snapshotId(), true, new UntrustedText("it was altered")));
             }
           });
     }

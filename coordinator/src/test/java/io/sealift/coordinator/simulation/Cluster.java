@@ -4,7 +4,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.Changes;
-import io.sealift.coordinator.decision.batch.Policy;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.engine.MemoryJournal;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -68,7 +68,7 @@ final class Cluster {
   final Scheduler scheduler;
   final IdSource ids;
   final Size size;
-  final Policy policy;
+  final EnginePolicy policy;
   final MemoryJournal journal;
   final ReferenceModel model;
   final CancelRaces races;

@@ -7,26 +7,26 @@ import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.decision.region.RestoreMark;
+import io.sealift.coordinator.decision.region.PostRestoreRecords;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
@@ -62,7 +62,7 @@ final class Disaster {
   private final ClusterState view;
   private final Map<ImageId, Image> everAvailable = new TreeMap<>();
   private Map<String, Entity> backup = Map.of();
-  private Set<Right> withdrawn = Set.of();
+  private Set<AccessRight> withdrawn = Set.of();
   private final Set<SnapshotId> garbage = new HashSet<>();
   private Set<SnapshotId> doomed = Set.of();
   private int openTargetsThatSucceeded;
@@ -146,7 +146,7 @@ final class Disaster {
             });
   }
 
-  private static Set<Right> accessRights(Collection<Entity> entities) {
+  private static Set<AccessRight> accessRights(Collection<Entity> entities) {
     return entities.stream()
         .filter(entity -> entity instanceof Account || entity instanceof ImageProfile)
         .flatMap(entity -> entity.rights().stream())
@@ -169,7 +169,7 @@ final class Disaster {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     view.entities().descendingKeySet().forEach(key -> records.put(key, Optional.empty()));
     records.keySet().removeAll(backup.keySet());
-    RestoreMark mark = new RestoreMark();
+    PostRestoreRecords mark = new PostRestoreRecords();
     backup.forEach(
         (key, entity) -> {
           records.put(key, Optional.of(entity));
@@ -182,7 +182,7 @@ final class Disaster {
   }
 
   private void confirm() {
-    if (HeldName.waitingSince(view).isPresent()) {
+    if (UnconfirmedImageName.waitingSince(view).isPresent()) {
       cluster.command(ADMIN, new Command.ConfirmRestore(List.of()));
     }
   }
@@ -212,14 +212,14 @@ final class Disaster {
     for (Optional<Entity> record : records.values()) {
       if (record.orElse(null) instanceof Image image && image.status() == ImageStatus.AVAILABLE) {
         everAvailable.put(image.imageId(), image);
-      } else if (record.orElse(null) instanceof Garbage unwanted
+      } else if (record.orElse(null) instanceof PendingSnapshotDeletion unwanted
           && everAvailable.values().stream()
               .noneMatch(image -> image.snapshots().contains(unwanted.snapshotId()))) {
         garbage.add(unwanted.snapshotId());
       }
     }
     if (Restore.isUnconfirmed(view)) {
-      Set<Right> working =
+      Set<AccessRight> working =
           accessRights(records.values().stream().flatMap(Optional::stream).toList());
       working.retainAll(withdrawn);
       working.removeAll(sharedAgain());
@@ -228,8 +228,8 @@ final class Disaster {
   }
 
   /** A command may be delivered twice. Then its user has asked for the share after the restore. */
-  private Set<Right> sharedAgain() {
-    Set<Right> shares = new HashSet<>();
+  private Set<AccessRight> sharedAgain() {
+    Set<AccessRight> shares = new HashSet<>();
     for (Cluster.Input input : cluster.commands) {
       if (input instanceof Cluster.FromApi api
           && api.message().command() instanceof ShareImage share
@@ -247,10 +247,10 @@ final class Disaster {
   List<String> unfinished() {
     return Stream.of(
             Restore.of(view).stream(),
-            view.byPrefix(HeldName.KIND).values().stream(),
+            view.byPrefix(UnconfirmedImageName.KIND).values().stream(),
             view.work().openTargets().stream(),
             view.byPrefix(CopyTask.KIND).values().stream(),
-            view.byPrefix(Garbage.KIND).values().stream(),
+            view.byPrefix(PendingSnapshotDeletion.KIND).values().stream(),
             view.byPrefix(UnreadSnapshots.KIND).values().stream(),
             disabledKeys())
         .flatMap(work -> work.map(Object::toString))

@@ -6,9 +6,9 @@ import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,7 +61,7 @@ final class ManifestSteps {
             new ManifestProblem(
                 id,
                 FailureCode.SOURCE_GONE,
-                new Quotation("no manifest"),
+                new UntrustedText("no manifest"),
                 Optional.empty(),
                 Optional.empty()));
         continue;
@@ -78,7 +78,7 @@ final class ManifestSteps {
             new ManifestProblem(
                 id,
                 e.code,
-                new Quotation("unusable key"),
+                new UntrustedText("unusable key"),
                 Optional.of(key.keyId()),
                 Optional.empty()));
       }

@@ -2,12 +2,12 @@ package io.sealift.coordinator.simulation;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.ArrayList;
@@ -21,9 +21,12 @@ import java.util.stream.Stream;
 
 /** A name at one moment, in the model's own terms. It uses no index and no rule of the engine. */
 record NameFacts(
-    NameId id, Optional<ReplicationRule> rule, List<Image> images, Map<Integer, Version> records) {
+    ImageNameId id,
+    Optional<ReplicationRule> rule,
+    List<Image> images,
+    Map<Integer, Version> records) {
 
-  static NameFacts of(ClusterState state, NameId id) {
+  static NameFacts of(ClusterState state, ImageNameId id) {
     List<Image> images = new ArrayList<>();
     Map<Integer, Version> records = new HashMap<>();
     for (Entity entity : state.byPrefix(Image.KIND).values()) {
@@ -90,7 +93,7 @@ record NameFacts(
   boolean isUsable(ClusterState state, RegionId region, int number) {
     return images(number)
         .anyMatch(
-            image -> image.region().equals(region) && new NamedVersions(state, id).isUsable(image));
+            image -> image.region().equals(region) && new ImageVersions(state, id).isUsable(image));
   }
 
   boolean isAnywhere(int number) {

@@ -5,9 +5,9 @@ import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -126,7 +126,7 @@ final class ReferenceModel {
     Map<String, Integer> running = new HashMap<>();
     for (TargetCopy target : openTargets()) {
       checkProgress(target);
-      if (target.takesPlace()) {
+      if (target.countsAsRunning()) {
         int count = running.merge(target.account() + "@" + target.region(), 1, Integer::sum);
         require(count <= cluster.policy.runningPerAccountAndRegion(), "R30: too many run", target);
       }
@@ -316,7 +316,8 @@ final class ReferenceModel {
     List<String> problems = new ArrayList<>();
     view.work().openTargets().forEach(target -> problems.add("R2: " + target));
     view.all(CopyTask.class, CopyTask.KIND).forEach(task -> problems.add(task.toString()));
-    view.all(Garbage.class, Garbage.KIND).forEach(garbage -> problems.add(garbage.toString()));
+    view.all(PendingSnapshotDeletion.class, PendingSnapshotDeletion.KIND)
+        .forEach(garbage -> problems.add(garbage.toString()));
     all(Operation.class, Operation.KIND)
         .filter(operation -> operation.state() == OperationState.RUNNING)
         .forEach(operation -> problems.add(operation.toString()));

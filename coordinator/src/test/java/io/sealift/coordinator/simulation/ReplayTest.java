@@ -79,7 +79,7 @@ class ReplayTest {
   }
 
   private static void undo(Changes changes, Cluster cluster) {
-    changes.undo(Changes.Mark.START);
+    changes.undo(Changes.Savepoint.START);
 
     assertThat(changes.isEmpty()).isTrue();
     assertSame(changes.state(), cluster.journal.replayed(MemoryJournal.Order.ALL), "undone");
@@ -89,7 +89,7 @@ class ReplayTest {
     JobDecider decider = new JobDecider(cluster.policy, cluster.ids, TestSigner.SIGNER.verifier());
     Instant now = cluster.scheduler.now();
     for (RegionId region : Cluster.Size.USUAL.regions()) {
-      decider.agent(TestAgents.agent("agent-1", region, 4, 4, now), now);
+      decider.agentRegistered(TestAgents.agent("agent-1", region, 4, 4, now), now);
     }
     return decider;
   }
@@ -109,7 +109,7 @@ class ReplayTest {
             changes,
             kafka.account(),
             kafka.request(),
-            new RefusedRequest.Sent(0, 7, Optional.empty()),
+            new RefusedRequest.RecordPosition(0, 7, Optional.empty()),
             now);
       }
     }

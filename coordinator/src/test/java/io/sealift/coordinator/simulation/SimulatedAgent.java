@@ -6,10 +6,10 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TargetDirective;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -168,7 +168,11 @@ final class SimulatedAgent {
         scheduler.note(id + " " + task.head() + " fails: " + failure.code);
         cluster.report(
             new ReportMessage.AttemptFailed(
-                task.head(), attempt, id, failure.code, new Quotation("because " + failure.code)));
+                task.head(),
+                attempt,
+                id,
+                failure.code,
+                new UntrustedText("because " + failure.code)));
         attempts.remove(this);
       }
     }

@@ -4,11 +4,11 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.EngineTime;
-import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
-import io.sealift.coordinator.decision.message.Directives;
-import io.sealift.coordinator.decision.message.TaskMessages;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
+import io.sealift.coordinator.decision.message.TaskMessageFactory;
 import io.sealift.coordinator.decision.message.TaskTickets;
 import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.MemoryJournal;
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A coordinator's engine. It may believe that it owns the engine when it does no more. */
 final class SimulatedCoordinator {
-  private static final RefusedRequest.Sent SENT = new RefusedRequest.Sent(0, 7, Optional.empty());
+  private static final RefusedRequest.RecordPosition SENT =
+      new RefusedRequest.RecordPosition(0, 7, Optional.empty());
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -53,12 +54,13 @@ final class SimulatedCoordinator {
 
   /** The result of a claim, and the coordinator's memory until it loses the engine. */
   private static final class Ownership {
-    final JobJournal.Claimed claimed;
+    final JobJournal.ClaimResult claimed;
     final JobDecider decider;
     final EngineTime time;
     Offsets offsets;
 
-    Ownership(JobJournal.Claimed claimed, JobDecider decider, EngineTime time, Offsets offsets) {
+    Ownership(
+        JobJournal.ClaimResult claimed, JobDecider decider, EngineTime time, Offsets offsets) {
       this.claimed = claimed;
       this.decider = decider;
       this.time = time;
@@ -121,14 +123,14 @@ final class SimulatedCoordinator {
 
   void hear(AgentMessage.AgentRegistered agent) {
     if (isUp() && ownership != null) {
-      ownership.decider.agent(agent, time(ownership));
+      ownership.decider.agentRegistered(agent, time(ownership));
     }
   }
 
   void claim() {
     MemoryJournal.Follower followed = follower == null ? start() : follower;
     follower = followed;
-    JobJournal.Claimed claimed = cluster.journal.claim(name, wallClock(), followed);
+    JobJournal.ClaimResult claimed = cluster.journal.claim(name, wallClock(), followed);
     scheduler.note(name + " claims " + claimed.generation().number());
     cluster.model.audit.requireSame(claimed.state());
     ownership =
@@ -162,7 +164,7 @@ final class SimulatedCoordinator {
     }
     Instant now = wallClock();
     Changes changes = new Changes(held.claimed.state(), time(held));
-    held.decider.claimed(changes, now);
+    held.decider.ownershipClaimed(changes, now);
     held.offsets = decideInputs(held, changes, now);
     held.decider
         .due(changes, now, subject -> false)
@@ -197,7 +199,7 @@ final class SimulatedCoordinator {
 
   /** Some decisions are undone and made again, which must change nothing. */
   private void decide(Changes changes, Optional<Command> command, Runnable decision) {
-    Changes.Mark before = changes.mark();
+    Changes.Savepoint before = changes.savepoint();
     cluster.decisionCheck.around(changes, command, wallClock(), decision);
     if (++decisions % 3 == 0) {
       changes.undo(before);
@@ -215,8 +217,9 @@ final class SimulatedCoordinator {
   }
 
   private List<TaskMessage> tasks(Ownership held, Changes changes, Instant now) {
-    TaskTickets tickets = new TaskTickets(ticket -> "ticket", now, Policy.TICKET_VALIDITY);
-    TaskMessages writer = new TaskMessages(held.claimed.state(), tickets, TestSigner.SIGNER);
+    TaskTickets tickets = new TaskTickets(ticket -> "ticket", now, EnginePolicy.TICKET_VALIDITY);
+    TaskMessageFactory writer =
+        new TaskMessageFactory(held.claimed.state(), tickets, TestSigner.SIGNER);
     List<TaskMessage> messages = new ArrayList<>();
     for (CopyTask task : changes.tasks()) {
       writer.of(task).ifPresent(messages::add);
@@ -229,7 +232,7 @@ final class SimulatedCoordinator {
     List<DirectiveMessage.JobDirectives> directives = new ArrayList<>();
     for (CopyJobId job : jobs) {
       Optional<DirectiveMessage.JobDirectives> directive =
-          Directives.of(changes.state(), job, held.decider.roster(), changes.time());
+          JobDirectiveFactory.of(changes.state(), job, held.decider.roster(), changes.time());
       directive.ifPresent(directives::add);
     }
     return directives;
@@ -273,7 +276,7 @@ final class SimulatedCoordinator {
 
   /** It goes on following the journal, which may or may not hold the changes. */
   private void lose(Changes changes) {
-    changes.undo(Changes.Mark.START);
+    changes.undo(Changes.Savepoint.START);
     ownership = null;
   }
 

@@ -4,7 +4,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.state.CopyJob;
@@ -24,7 +24,7 @@ import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyTargetRequest;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ final class SimulatedUsers {
                           new DeleteImage(
                               Optional.empty(),
                               image.imageId().value(),
-                              scheduler.pick(List.of(Retention.values())))));
+                              scheduler.pick(List.of(SnapshotRetention.values())))));
       case 17 ->
           snapshot(account)
               .ifPresent(s -> command(account, new DeleteSnapshot(s.snapshotId().value())));
@@ -155,7 +155,10 @@ final class SimulatedUsers {
         .model
         .all(Image.class, Image.KIND)
         .filter(image -> image.snapshots().contains(disk.snapshotId()))
-        .map(image -> new DeleteImage(Optional.empty(), image.imageId().value(), Retention.DELETE))
+        .map(
+            image ->
+                new DeleteImage(
+                    Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE))
         .forEach(delete -> command(disk.account(), delete));
   }
 
@@ -370,8 +373,8 @@ final class SimulatedUsers {
     if (awake.isEmpty() || scheduler.chance(30)) {
       return;
     }
-    TaskHead head =
-        new TaskHead(
+    TaskHeader head =
+        new TaskHeader(
             new TaskId(TaskId.PREFIX + cluster.ids.next()), 1, target.jobId(), target.region());
     try {
       new TaskSteps(cluster, scheduler.pick(awake)).upload(head, snapshot, segment, plain);

@@ -15,7 +15,7 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotCommit;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -255,7 +255,7 @@ final class TaskSteps {
   }
 
   /** An uploaded segment: sealed, made durable and reported. */
-  void upload(TaskHead head, Snapshot disk, int segment, String plain) throws SimulatedFailure {
+  void upload(TaskHeader head, Snapshot disk, int segment, String plain) throws SimulatedFailure {
     PreparedSnapshot prepared = disk.prepared().orElseThrow();
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + cluster.ids.next());
     SealId key = agent.region.keys.unwrap(prepared.wrappedKey());

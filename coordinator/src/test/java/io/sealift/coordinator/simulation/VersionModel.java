@@ -5,12 +5,12 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
@@ -51,15 +51,15 @@ final class VersionModel {
   }
 
   private final Cluster cluster;
-  private final List<NameId> names;
+  private final List<ImageNameId> names;
   private final List<RegionId> regions;
   private final Map<VersionId, DiskDigest> contents = new HashMap<>();
-  private final Map<NameId, Integer> highest = new HashMap<>();
+  private final Map<ImageNameId, Integer> highest = new HashMap<>();
   private final Set<SnapshotId> known = new HashSet<>();
   private boolean knowsOfRestore;
   final Set<Seen> seen = EnumSet.noneOf(Seen.class);
 
-  VersionModel(Cluster cluster, List<NameId> names) {
+  VersionModel(Cluster cluster, List<ImageNameId> names) {
     this.cluster = cluster;
     this.names = names;
     this.regions = cluster.size.regions();
@@ -78,9 +78,9 @@ final class VersionModel {
     // Grace periods count in the engine's time.
     Instant now = changes.time();
     ClusterState state = changes.state();
-    Changes.Mark start = changes.mark();
+    Changes.Savepoint start = changes.savepoint();
     decision.run();
-    if (changes.mark().equals(start)) {
+    if (changes.savepoint().equals(start)) {
       return;
     }
     // Most decisions change nothing, so only the others pay for the facts before them.
@@ -141,7 +141,10 @@ final class VersionModel {
     boolean isByHand = command.orElse(null) instanceof NameCommand.ChangeVersion;
     if (latest > before.latest()) {
       require(
-          !HeldName.isHeld(state, after.id()), "a release before the confirmation", before, after);
+          !UnconfirmedImageName.isHeld(state, after.id()),
+          "a release before the confirmation",
+          before,
+          after);
       require(
           isByHand || !after.rule().get().manual(), "a manual rule has released", before, after);
       seen.add(isByHand ? Seen.MANUAL_RELEASE : Seen.RELEASE);
@@ -178,7 +181,7 @@ final class VersionModel {
       if (isNew && isOfRule(state, image)) {
         require(
             inRegion.stream()
-                    .filter(other -> other.isBeingMade() && other.source().isPresent())
+                    .filter(other -> other.isBeingCreated() && other.source().isPresent())
                     .count()
                 == 1,
             "a rule has started a second copy",
@@ -189,7 +192,7 @@ final class VersionModel {
   }
 
   private static boolean isOfRule(ClusterState state, Image image) {
-    return image.isBeingMade()
+    return image.isBeingCreated()
         && state.job(image.jobId()).orElseThrow().requestToken().value().startsWith("rule-");
   }
 
@@ -208,7 +211,8 @@ final class VersionModel {
         gone,
         before,
         after);
-    require(!HeldName.isHeld(state, after.id()), "retention before the confirmation", gone);
+    require(
+        !UnconfirmedImageName.isHeld(state, after.id()), "retention before the confirmation", gone);
     Instant expired =
         before.record(number).map(version -> version.expiredAt().get(gone.region())).orElse(now);
     require(
@@ -310,7 +314,7 @@ final class VersionModel {
 
   private static Optional<VersionId> version(FoundSnapshot found) {
     try {
-      return CatalogEntry.parse(found.catalog()).image().map(CatalogEntry.OfImage::version);
+      return CatalogEntry.parse(found.catalog()).image().map(CatalogEntry.ImageDetails::version);
     } catch (MessageFormatException e) {
       throw new AssertionError(e);
     }
@@ -319,7 +323,7 @@ final class VersionModel {
   /** Returns what the rules still have to do, after all faults have ended. */
   List<String> unfinished() {
     List<String> problems = new ArrayList<>();
-    for (NameId id : names) {
+    for (ImageNameId id : names) {
       NameFacts named = NameFacts.of(cluster.model.view, id);
       named.numbers().stream()
           .filter(number -> named.rule().isPresent())

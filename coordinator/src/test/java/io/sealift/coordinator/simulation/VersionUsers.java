@@ -7,7 +7,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.Replicate;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Share;
@@ -38,8 +38,8 @@ import java.util.stream.Stream;
  */
 final class VersionUsers {
   private static final AccountId ACME = new AccountId("acme");
-  static final List<NameId> NAMES =
-      List.of(new NameId(ACME, "web"), new NameId(new AccountId("bold"), "web"));
+  static final List<ImageNameId> NAMES =
+      List.of(new ImageNameId(ACME, "web"), new ImageNameId(new AccountId("bold"), "web"));
 
   private final Cluster cluster;
   private final Scheduler scheduler;
@@ -58,7 +58,7 @@ final class VersionUsers {
     if (!cluster.faulty()) {
       return;
     }
-    NameId id = NAMES.get(scheduler.chance(75) ? 0 : 1);
+    ImageNameId id = NAMES.get(scheduler.chance(75) ? 0 : 1);
     NameFacts named = NameFacts.of(view, id);
     if (named.rule().isEmpty() && scheduler.chance(40)) {
       replicate(id);
@@ -96,7 +96,7 @@ final class VersionUsers {
     }
   }
 
-  private void importVersion(NameId id) {
+  private void importVersion(ImageNameId id) {
     cluster.command(
         id.account(),
         submitImport(
@@ -136,7 +136,7 @@ final class VersionUsers {
     return cluster.size.regions().stream().filter(region -> scheduler.chance(percent)).toList();
   }
 
-  private void replicate(NameId id) {
+  private void replicate(ImageNameId id) {
     List<RuleTarget> targets =
         someRegions(70).stream()
             .map(region -> new RuleTarget(region.value(), key(id.account(), region)))
@@ -194,7 +194,7 @@ final class VersionUsers {
         image,
         maybe(40, scheduler.pick(cluster.size.regions()).value()),
         allVersions,
-        CatalogCommand.Retention.DELETE,
+        CatalogCommand.SnapshotRetention.DELETE,
         Optional.empty());
   }
 
@@ -240,7 +240,7 @@ final class VersionUsers {
                     target.account(),
                     new Command.ControlJob(
                         target.jobId(), Optional.of(target.region()), Command.Action.CANCEL)));
-    for (NameId id : NAMES) {
+    for (ImageNameId id : NAMES) {
       NameFacts named = NameFacts.of(view, id);
       named.images().stream()
           .filter(image -> !view.shares().naming(Share.Subject.of(image.imageId())).isEmpty())

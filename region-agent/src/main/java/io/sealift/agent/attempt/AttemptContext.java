@@ -1,7 +1,7 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.rate.RateLimiter;
-import io.sealift.agent.rate.RegionLimit;
+import io.sealift.agent.rate.RegionRateLimiter;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
@@ -9,12 +9,12 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
 import io.sealift.protocol.message.ReportMessage.RunningAttempt;
 import io.sealift.protocol.message.TargetDirective;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.ticket.TicketVerifier;
 import java.util.function.BooleanSupplier;
 
@@ -41,7 +41,7 @@ public final class AttemptContext implements StopSignal {
 
   private final Dependencies dependencies;
   private final TraceParent trace;
-  private final TaskHead head;
+  private final TaskHeader head;
   private final AttemptId attempt;
   private final StopPolicy policy;
   private volatile Runnable afterReport = () -> {};
@@ -56,7 +56,7 @@ public final class AttemptContext implements StopSignal {
   public AttemptContext(
       Dependencies dependencies,
       TraceParent trace,
-      TaskHead head,
+      TaskHeader head,
       AttemptId attempt,
       StopPolicy policy) {
     this.dependencies = dependencies.in(trace);
@@ -66,7 +66,7 @@ public final class AttemptContext implements StopSignal {
     this.policy = policy;
   }
 
-  public TaskHead head() {
+  public TaskHeader head() {
     return head;
   }
 
@@ -84,10 +84,12 @@ public final class AttemptContext implements StopSignal {
     return dependencies.agentId();
   }
 
-  /** Returns a ticket of the task, if agents accept it. 
- * @throws FailureException with {@code NO_TICKET} if the ticket's signer is no longer known
- */
-  public String usable(String ticket) throws FailureException {
+  /**
+   * Returns a ticket of the task, if agents accept it.
+   *
+   * @throws FailureException with {@code NO_TICKET} if the ticket's signer is no longer known
+   */
+  public String requireUsableTicket(String ticket) throws FailureException {
     if (!dependencies.tickets().knowsSignerOf(ticket)) {
       throw new FailureException(
           FailureCode.NO_TICKET, "the coordinator that signed the task's tickets has stopped");
@@ -100,27 +102,29 @@ public final class AttemptContext implements StopSignal {
   }
 
   /** The limit of the whole region for pulls from this source. */
-  public RegionLimit regionLimit(RegionId source) {
+  public RegionRateLimiter regionLimit(RegionId source) {
     return dependencies.directives().limitFrom(source);
   }
 
-  public void done(long plainBytes) {
+  public void recordProgress(long plainBytes) {
     bytesDone = plainBytes;
-    alive();
+    markAlive();
   }
 
   /** Shows that the attempt does not hang, for work that must not be stopped in the middle. */
-  public void alive() {
+  public void markAlive() {
     isAlive = true;
   }
 
-  /** Publishes the result, or a part of it, and returns when it is durable. 
- * @throws ReportFailedException if Kafka did not acknowledge the report
- */
+  /**
+   * Publishes the result, or a part of it, and returns when it is durable.
+   *
+   * @throws ReportFailedException if Kafka did not acknowledge the report
+   */
   public void publish(AttemptReport part) throws ReportFailedException {
-    alive();
+    markAlive();
     dependencies.reporter().publish(part);
-    alive();
+    markAlive();
     afterReport.run();
   }
 
@@ -131,7 +135,7 @@ public final class AttemptContext implements StopSignal {
 
   @Override
   public void check() throws FailureException {
-    alive();
+    markAlive();
     if (isGivenUp) {
       throw new FailureException(hangCode(), "the attempt hung and was given up");
     }
@@ -165,12 +169,16 @@ public final class AttemptContext implements StopSignal {
     return was;
   }
 
-  /** Reports the hung attempt as failed, from another thread. If the attempt's thread ever continues, its next {@link #check} throws. */
+  /**
+   * Reports the hung attempt as failed, from another thread. If the attempt's thread ever
+   * continues, its next {@link #check} throws.
+   */
   void giveUp(String reason) {
     isGivenUp = true;
     dependencies
         .reporter()
-        .hint(new AttemptFailed(head, attempt, agentId(), hangCode(), new Quotation(reason)));
+        .sendBestEffort(
+            new AttemptFailed(head, attempt, agentId(), hangCode(), new UntrustedText(reason)));
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.sealift.agent.attempt;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,9 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A fair semaphore that limits how many attempts run at once. Some attempts with a rate limit do not count, nor
- * do attempts that were given up. A job's limit may change while its attempts hold slots. Slots are
- * granted in the order of the requests. Safe for use by many threads.
+ * A fair semaphore that limits how many attempts run at once. Some attempts with a rate limit do
+ * not count, nor do attempts that were given up. A job's limit may change while its attempts hold
+ * slots. Slots are granted in the order of the requests. Safe for use by many threads.
  */
 public final class CopySlots {
   private final int count;
@@ -65,18 +65,20 @@ public final class CopySlots {
     return free() > 0;
   }
 
-  /** Takes a slot without waiting, after {@link #awaitFree}. The caller must {@link #end} it. */
+  /**
+   * Takes a slot without waiting, after {@link #awaitFree}. The caller must {@link #release} it.
+   */
   public synchronized void take(CopyJobId job, StopSignal attempt) {
     holders.add(new Holder(job, attempt));
   }
 
   /**
-   * Waits for a slot, which the caller must {@link #end}.
+   * Waits for a slot, which the caller must {@link #release}.
    *
    * @throws FailureException if the attempt must stop before it gets a slot; then there is no slot
    *     to end
    */
-  public synchronized void begin(CopyJobId job, StopSignal stop) throws FailureException {
+  public synchronized void acquire(CopyJobId job, StopSignal stop) throws FailureException {
     Thread self = Thread.currentThread();
     waiting.add(self);
     try {
@@ -86,7 +88,7 @@ public final class CopySlots {
       }
       take(job, stop);
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     } finally {
       waiting.remove(self);
       notifyAll();
@@ -94,7 +96,7 @@ public final class CopySlots {
   }
 
   /** Frees the slot that was taken with the same arguments. */
-  public synchronized void end(CopyJobId job, StopSignal attempt) {
+  public synchronized void release(CopyJobId job, StopSignal attempt) {
     holders.remove(new Holder(job, attempt));
     notifyAll();
   }

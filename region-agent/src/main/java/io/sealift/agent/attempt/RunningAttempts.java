@@ -30,7 +30,10 @@ public final class RunningAttempts {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
 
-  /** The most hung attempts per task. One retry is useful: the first attempt may hang while it reads the delta base, which the second one does not use. */
+  /**
+   * The most hung attempts per task. One retry is useful: the first attempt may hang while it reads
+   * the delta base, which the second one does not use.
+   */
   private static final int MOST_STUCK_AT_TASK = 2;
 
   private static final class Attempt {
@@ -133,9 +136,11 @@ public final class RunningAttempts {
         .anyMatch(attempt -> attempt.base.equals(Optional.of(base)));
   }
 
-  /** Fails if one more attempt at the task would only cost another thread. 
- * @throws FailureException with {@code STALLED} if two attempts at the task still hang
- */
+  /**
+   * Fails if one more attempt at the task would only cost another thread.
+   *
+   * @throws FailureException with {@code STALLED} if two attempts at the task still hang
+   */
   public void requireRetryUseful(AttemptContext next) throws FailureException {
     if (stuckAt(next.head().taskId()) >= MOST_STUCK_AT_TASK) {
       throw new FailureException(

@@ -6,6 +6,9 @@ public enum StopPolicy {
   CANCEL_OR_PAUSE,
   /** Only a cancel ends the attempt, because there is nothing left to pause. */
   CANCEL,
-  /** Neither a cancel nor a pause ends the attempt, for example because it cleans up after a cancelled target. */
+  /**
+   * Neither a cancel nor a pause ends the attempt, for example because it cleans up after a
+   * cancelled target.
+   */
   NEVER
 }

@@ -1,7 +1,7 @@
 package io.sealift.agent.attempt;
 
 import io.sealift.agent.rate.RateLimiter;
-import io.sealift.agent.rate.RegionLimit;
+import io.sealift.agent.rate.RegionRateLimiter;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -26,7 +26,7 @@ public final class TargetDirectives {
 
   private final Map<String, String> unusable = new ConcurrentHashMap<>();
   private final String regionKey;
-  private final RegionLimit regionLimit = new RegionLimit();
+  private final RegionRateLimiter regionLimit = new RegionRateLimiter();
   private volatile Optional<RegionId> hub = Optional.empty();
 
   public TargetDirectives(RegionId region) {
@@ -83,9 +83,11 @@ public final class TargetDirectives {
         : "for the directive about its store, region %s %s".formatted(region, needs);
   }
 
-  /** Stops a copy while the directive of its job or its region cannot be followed. 
- * @throws FailureException with {@code NEEDS_UPGRADE} if that directive needs a newer release
- */
+  /**
+   * Stops a copy while the directive of its job or its region cannot be followed.
+   *
+   * @throws FailureException with {@code NEEDS_UPGRADE} if that directive needs a newer release
+   */
   public void requireUnderstood(CopyJobId job) throws FailureException {
     @Nullable String needs = unusable.getOrDefault(job.value(), unusable.get(regionKey));
     if (needs != null) {
@@ -95,8 +97,8 @@ public final class TargetDirectives {
   }
 
   /** The limit for pulls from a region. Those within this region have none. */
-  public RegionLimit limitFrom(RegionId source) {
-    return source.equals(region) ? new RegionLimit() : regionLimit;
+  public RegionRateLimiter limitFrom(RegionId source) {
+    return source.equals(region) ? new RegionRateLimiter() : regionLimit;
   }
 
   public Optional<RegionId> hub() {

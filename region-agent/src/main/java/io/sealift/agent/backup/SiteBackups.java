@@ -11,11 +11,11 @@ import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reports the state of the site's backups, and answers the coordinator's messages about them. It
  * remembers nothing about earlier backups, so a restored head office simply asks again. Has a
- * thread; any thread may call {@link #heard}.
+ * thread; any thread may call {@link #onMessage}.
  */
 public final class SiteBackups implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofSeconds(2);
@@ -40,10 +40,10 @@ public final class SiteBackups implements AutoCloseable {
   private final AgentName agent;
   private final RegionKeyRing ring;
   private final PinnedRecoveryKey pin;
-  private final HeldBackups held;
+  private final HeadOfficeBackupReceiver held;
   private final Consumer<AgentMessage> reporter;
   private final InstantSource clock;
-  private final Schedule timer = new Schedule("backups");
+  private final BackgroundScheduler timer = new BackgroundScheduler("backups");
 
   // Only the last message of each kind waits, so a flood needs no memory.
   private final AtomicReference<Optional<RecoveryKeys>> wanted =
@@ -55,7 +55,10 @@ public final class SiteBackups implements AutoCloseable {
   private @Nullable BackupsChecked reported;
   private long checks;
 
-  /** Creates the service without starting it. The clock {@code certain} decides when old backups are deleted, so it must never be ahead. */
+  /**
+   * Creates the service without starting it. The clock {@code certain} decides when old backups are
+   * deleted, so it must never be ahead.
+   */
   public SiteBackups(
       AgentName agent,
       RegionKeyRing ring,
@@ -66,12 +69,15 @@ public final class SiteBackups implements AutoCloseable {
     this.agent = agent;
     this.ring = ring;
     this.pin = pin;
-    this.held = new HeldBackups(new BackupDirectory(pin.directory()), clock, certain);
+    this.held = new HeadOfficeBackupReceiver(new BackupDirectory(pin.directory()), clock, certain);
     this.reporter = reporter;
     this.clock = clock;
   }
 
-  /** Starts the periodic check. Messages received before this call are dropped, because they are old records of the topic. */
+  /**
+   * Starts the periodic check. Messages received before this call are dropped, because they are old
+   * records of the topic.
+   */
   public void start() {
     wanted.set(Optional.empty());
     piece.set(Optional.empty());
@@ -79,7 +85,7 @@ public final class SiteBackups implements AutoCloseable {
   }
 
   /** Takes every message of the region's topic, and ignores all but those about backups. */
-  public void heard(ViewMessage message) {
+  public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.BackupWanted request) {
       wanted.set(Optional.of(request.recoveryKeys()));
     } else if (message instanceof ViewMessage.BackupPiece next) {
@@ -114,7 +120,7 @@ public final class SiteBackups implements AutoCloseable {
             held.newest(),
             held.receiving(),
             held.receivedBytes(),
-            failure.map(Quotation::new));
+            failure.map(UntrustedText::new));
     if (isRepetition || saved.isPresent() || !report.equals(reported)) {
       reporter.accept(report);
       reported = report;

@@ -2,7 +2,7 @@ package io.sealift.agent.certificate;
 
 import io.sealift.model.AgentId;
 import io.sealift.security.authority.CertificateAuthority;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import io.sealift.security.tls.TlsCertificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -36,8 +36,8 @@ public final class ClientCertificates {
    * the registered agents. Other kinds of keys are refused: they could be made large to keep the
    * agent busy.
    */
-  public static TrustManager any() {
-    return new CertificateTrust(
+  public static TrustManager trustAnyAgentKey() {
+    return new LeafCertificateTrust(
         certificate -> {
           if (!(certificate.getPublicKey() instanceof ECPublicKey key)
               || key.getParams().getOrder().bitLength() != KEY_BITS) {
@@ -51,7 +51,7 @@ public final class ClientCertificates {
   public static Optional<String> sha256(@Nullable SSLSession session) {
     try {
       return session != null && session.getPeerCertificates()[0] instanceof X509Certificate shown
-          ? Optional.of(CertificateTrust.sha256(shown))
+          ? Optional.of(LeafCertificateTrust.sha256(shown))
           : Optional.empty();
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();

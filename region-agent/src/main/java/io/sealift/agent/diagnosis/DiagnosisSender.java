@@ -1,14 +1,14 @@
 package io.sealift.agent.diagnosis;
 
 import io.sealift.model.AgentName;
-import io.sealift.net.kafka.SiteBudget;
-import io.sealift.operations.doctor.Checklist;
-import io.sealift.operations.doctor.Redaction;
+import io.sealift.net.kafka.SiteTokenBucket;
+import io.sealift.operations.doctor.CheckRunner;
+import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,7 +31,7 @@ public final class DiagnosisSender {
   private static final int NETWORK_BYTES = 24 << 10;
 
   /** The agent that is diagnosed. */
-  public interface Patient {
+  public interface DiagnosedAgent {
     boolean isCutOff();
 
     /** The checks that cost no traffic. */
@@ -44,19 +44,22 @@ public final class DiagnosisSender {
   }
 
   private final AgentName name;
-  private final Patient agent;
-  private final Notebook notebook;
-  private final SiteBudget asked = SiteBudget.ofLogs();
-  private final SiteBudget unasked = SiteBudget.ofChecks();
+  private final DiagnosedAgent agent;
+  private final DiagnosticStateStore notebook;
+  private final SiteTokenBucket asked = SiteTokenBucket.ofLogs();
+  private final SiteTokenBucket unasked = SiteTokenBucket.ofChecks();
   private volatile long wanted;
   private long tried;
   private Instant nextLook = Instant.MIN;
   private Optional<List<String>> reportedFailures = Optional.empty();
   private Optional<Instant> cutOffSince = Optional.empty();
-  private Optional<Quotation> cause = Optional.empty();
+  private Optional<UntrustedText> cause = Optional.empty();
 
-  /** Creates a sender that reports in its first {@link #step}, so that the head office has a result before anybody asks. */
-  public DiagnosisSender(AgentName name, Patient agent, Notebook notebook) {
+  /**
+   * Creates a sender that reports in its first {@link #step}, so that the head office has a result
+   * before anybody asks.
+   */
+  public DiagnosisSender(AgentName name, DiagnosedAgent agent, DiagnosticStateStore notebook) {
     this.name = name;
     this.agent = agent;
     this.notebook = notebook;
@@ -64,8 +67,11 @@ public final class DiagnosisSender {
     this.wanted = tried;
   }
 
-  /** Records a request for a diagnosis. Only the last one is kept, so a flood of requests needs no memory. */
-  public void heard(ViewMessage message) {
+  /**
+   * Records a request for a diagnosis. Only the last one is kept, so a flood of requests needs no
+   * memory.
+   */
+  public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.DiagnosisWanted request) {
       wanted = request.request();
     }
@@ -87,25 +93,28 @@ public final class DiagnosisSender {
     }
     // Record an outage only if it has a cause or lasts: a short one may just be a busy broker.
     if (cutOffSince.isPresent()) {
-Instant since = cutOffSince.get();
-if (cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())) {
-notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
-}
-}
+      Instant since = cutOffSince.get();
+      if (cause.isPresent() || !since.plus(LOOK).isAfter(notebook.now())) {
+        notebook.change(
+            notes ->
+                notes.away(
+                    new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, since, notebook.now(), cause)));
+      }
+    }
     if (!isCutOff) {
       cutOffSince = Optional.empty();
       reportIfDue(request, steady);
     }
   }
 
-  private Optional<Quotation> findCause() throws InterruptedException {
+  private Optional<UntrustedText> findCause() throws InterruptedException {
     Stream<CheckResult> own =
         agent.checkMachine().stream()
             .filter(result -> Set.of("certificate", "clock").contains(result.check()));
     return Stream.concat(agent.checkNetwork().stream(), own)
         .filter(CheckResult::hasFailed)
         .findFirst()
-        .map(result -> notebook.redaction().of(result).text());
+        .map(result -> notebook.redaction().redact(result).text());
   }
 
   private void reportIfDue(long request, Instant steady) throws InterruptedException {
@@ -128,28 +137,28 @@ notebook.change(notes -> notes.away(new AwayPeriod(AwayPeriod.Cause.LINK_DOWN, s
     }
   }
 
-  private boolean pay(SiteBudget budget, int bytes, Instant steady) {
+  private boolean pay(SiteTokenBucket budget, int bytes, Instant steady) {
     return budget.take(name.region().value(), bytes, steady.toEpochMilli());
   }
 
   private SiteDiagnosed report(long request, List<CheckResult> checks, int logCharacters) {
-    AgentNotes notes = notebook.current();
-    Redaction redaction = notebook.redaction();
+    DiagnosticState notes = notebook.current();
+    SecretRedactor redaction = notebook.redaction();
     return new SiteDiagnosed(
         name.agentId(),
         name.region(),
         request,
-        Checklist.withoutConsequences(checks).stream()
+        CheckRunner.withoutConsequences(checks).stream()
             .limit(SiteDiagnosed.MAX_CHECKS)
-            .map(redaction::of)
+            .map(redaction::redact)
             .toList(),
         notes.absences(),
-        AgentNotes.tail(notes.log(), logCharacters));
+        DiagnosticState.tail(notes.log(), logCharacters));
   }
 
   /** Reports why the agent ends, because it cannot be asked afterwards. */
   public void failed(String reason) throws InterruptedException {
-    Optional<Quotation> failure = Optional.of(notebook.redaction().quote(reason));
+    Optional<UntrustedText> failure = Optional.of(notebook.redaction().quote(reason));
     notebook.change(notes -> notes.withFailure(failure));
     if (!failure.equals(notebook.current().reportedFailure())
         && !agent.isCutOff()

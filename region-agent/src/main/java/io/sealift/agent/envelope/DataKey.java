@@ -41,7 +41,7 @@ public final class DataKey implements AutoCloseable {
     return new DataKey(bytes);
   }
 
-  public static DataKey draw(SecureRandom random) {
+  public static DataKey generate(SecureRandom random) {
     byte[] bytes = new byte[LENGTH];
     random.nextBytes(bytes);
     return new DataKey(bytes);

@@ -1,6 +1,6 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
@@ -74,9 +74,12 @@ public record Manifest(
         .map(CatalogText::new);
   }
 
-  /** Decrypts the hashes of the segments. The caller must still compare their digest. 
- * @throws EnvelopeException if the hashes were sealed under another key, are malformed, or do not match the manifest's segments
- */
+  /**
+   * Decrypts the hashes of the segments. The caller must still compare their digest.
+   *
+   * @throws EnvelopeException if the hashes were sealed under another key, are malformed, or do not
+   *     match the manifest's segments
+   */
   public DiskHashes openHashes(DataKey dataKey) throws EnvelopeException {
     byte[] encoded =
         hashes
@@ -84,7 +87,7 @@ public record Manifest(
             .orElseThrow(() -> new EnvelopeException("hashes: not sealed under this data key"));
     try {
       DiskHashes opened = DiskHashes.decode(geometry(), encoded);
-      List<Integer> named = opened.dataBlocks().stream().map(Blocks::segment).toList();
+      List<Integer> named = opened.dataBlocks().stream().map(BlockSet::segment).toList();
       if (!named.equals(segments.stream().map(SegmentReceipt::segment).toList())) {
         throw new EnvelopeException("hashes: not those of the manifest's segments");
       }

@@ -7,7 +7,7 @@ import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.JsonErrorMessages;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.StrictJson;
@@ -44,7 +44,10 @@ public final class ManifestCodec {
 
   private ManifestCodec() {}
 
-  /** Returns the manifest's file, with its HMAC. {@code dataKey} must be the key that sealed the segments. */
+  /**
+   * Returns the manifest's file, with its HMAC. {@code dataKey} must be the key that sealed the
+   * segments.
+   */
   public static byte[] encode(Manifest manifest, DataKey dataKey) {
     if (manifest.segments().size() > MAX_SEGMENTS) {
       throw new IllegalArgumentException(
@@ -62,9 +65,11 @@ public final class ManifestCodec {
     return file;
   }
 
-  /** Reads a manifest without authenticating it: see {@link UnverifiedManifest}. 
- * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the file is not a well-formed manifest
- */
+  /**
+   * Reads a manifest without authenticating it: see {@link UnverifiedManifest}.
+   *
+   * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the file is not a well-formed manifest
+   */
   public static UnverifiedManifest parse(byte[] file) throws EnvelopeException {
     if (file.length > MAX_LENGTH || file.length < START.length + AFTER_BODY) {
       throw new EnvelopeException("manifest cannot have %d bytes".formatted(file.length));
@@ -82,7 +87,7 @@ public final class ManifestCodec {
     try {
       return parseBody(body, HexFormat.of().parseHex(hmac));
     } catch (IOException e) {
-      throw new EnvelopeException(JsonProblem.explain(e), e);
+      throw new EnvelopeException(JsonErrorMessages.explain(e), e);
     }
   }
 
@@ -93,8 +98,8 @@ public final class ManifestCodec {
       throw new EnvelopeException("manifest is not a JSON object");
     }
     int version = version(body);
-    UnverifiedManifest.Head head =
-        StrictJson.lenient(UnverifiedManifest.Head.class).readValue(body);
+    UnverifiedManifest.StableFields head =
+        StrictJson.lenient(UnverifiedManifest.StableFields.class).readValue(body);
     try {
       PeerJson.requireRelease(bytes);
       if (version > VERSION) {

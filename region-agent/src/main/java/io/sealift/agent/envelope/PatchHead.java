@@ -1,9 +1,9 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.net.http.ByteRange;
 import io.sealift.security.cipher.BlockHash;
@@ -14,7 +14,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The table of a segment's patch: the hashes of its blocks, and where its windows (units) are in the file.
+ * The table of a segment's patch: the hashes of its blocks, and where its windows (units) are in
+ * the file.
  *
  * <pre>
  * file  = salt (32) ‖ sealed table ‖ sealed units, in the order of their blocks
@@ -24,15 +25,15 @@ import java.util.List;
  *
  * @param hashes untrusted until they are checked against the disk digest
  */
-public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
+public record PatchHead(BlockHashes hashes, List<PatchHead.WindowLocation> units) {
   private static final int ENTRY_LENGTH = BlockHash.LENGTH + Integer.BYTES;
   private static final int CONTINUES = -1;
 
   /** The blocks that a patch window builds, and the range of its sealed bytes in the patch file. */
-  public record Place(Blocks blocks, ByteRange range) {
+  public record WindowLocation(BlockSet blocks, ByteRange range) {
     /** Returns the location of a patch window with this many bytes before sealing. */
-    public static Place at(long offset, Blocks blocks, int unitBytes) {
-      return new Place(
+    public static WindowLocation at(long offset, BlockSet blocks, int unitBytes) {
+      return new WindowLocation(
           blocks, new ByteRange(offset, offset + unitBytes + SegmentFormat.TAG_LENGTH));
     }
 
@@ -57,7 +58,7 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
   }
 
   /** Whether the patch has a window with the same blocks and the same byte range. */
-  public boolean has(Place place) {
+  public boolean has(WindowLocation place) {
     return units.stream()
         .anyMatch(
             own ->
@@ -67,20 +68,20 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
 
   /** The length of the whole file, in bytes. */
   public long fileLength() {
-    Blocks blocks = hashes.blocks();
+    BlockSet blocks = hashes.blocks();
     return units.isEmpty()
         ? length(blocks.geometry(), blocks.segment())
         : units.get(units.size() - 1).range().end();
   }
 
   byte[] table() {
-    Blocks blocks = hashes.blocks();
+    BlockSet blocks = hashes.blocks();
     ByteBuffer table =
         ByteBuffer.allocate(blocks.geometry().blocksIn(blocks.segment()) * ENTRY_LENGTH);
     for (int block : blocks.numbers()) {
       table.put(block * ENTRY_LENGTH, hashes.of(block));
     }
-    for (Place unit : units) {
+    for (WindowLocation unit : units) {
       for (int block : unit.blocks().numbers()) {
         table.putInt(
             block * ENTRY_LENGTH + BlockHash.LENGTH,
@@ -90,7 +91,9 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
     return table.array();
   }
 
-  /** Reads a table. Refuses patch windows that are longer than their limit, or than their blocks. */
+  /**
+   * Reads a table. Refuses patch windows that are longer than their limit, or than their blocks.
+   */
   static PatchHead of(SnapshotGeometry geometry, int segment, byte[] table)
       throws EnvelopeException {
     BitSet data = new BitSet();
@@ -114,17 +117,17 @@ public record PatchHead(BlockHashes hashes, List<PatchHead.Place> units) {
         members.get(members.size() - 1).set(block);
       }
     }
-    List<Place> units = new ArrayList<>();
+    List<WindowLocation> units = new ArrayList<>();
     long offset = length(geometry, segment);
     for (BitSet numbers : members) {
-      Blocks blocks = new Blocks(geometry, segment, numbers);
+      BlockSet blocks = new BlockSet(geometry, segment, numbers);
       int length = lengths.get(units.size());
-      require(length <= Math.min(Unit.maxBytes(geometry), blocks.bytes()));
-      units.add(Place.at(offset, blocks, length));
+      require(length <= Math.min(PatchWindow.maxBytes(geometry), blocks.bytes()));
+      units.add(WindowLocation.at(offset, blocks, length));
       offset += length + SegmentFormat.TAG_LENGTH;
     }
     return new PatchHead(
-        new BlockHashes(new Blocks(geometry, segment, data), hashes.toByteArray()), units);
+        new BlockHashes(new BlockSet(geometry, segment, data), hashes.toByteArray()), units);
   }
 
   private static void require(boolean holds) throws EnvelopeException {

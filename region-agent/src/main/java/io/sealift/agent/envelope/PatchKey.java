@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.DiskHashes;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.blocks.patch.PatchWindow;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.security.cipher.AeadCipher;
 import io.sealift.security.cipher.AeadEngine;
@@ -10,12 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The cipher of one patch file. A patch reveals data of both versions, so its key needs both: the newer
- * one's data key, and a {@linkplain DiskHashes#secret secret} of the older one's content.
+ * The cipher of one patch file. A patch reveals data of both versions, so its key needs both: the
+ * newer one's data key, and a {@linkplain DiskHashes#secret secret} of the older one's content.
  *
  * <p>A patch that is made again may have other bytes, so each file has a new salt. The nonce is u32
- * 0 for the table or 1 for a patch window, and u64 for the window's first block. Safe for use by many
- * threads.
+ * 0 for the table or 1 for a patch window, and u64 for the window's first block. Safe for use by
+ * many threads.
  */
 public final class PatchKey implements AutoCloseable {
   private static final byte[] LABEL = "sealift/1/patch".getBytes(StandardCharsets.US_ASCII);
@@ -27,12 +27,17 @@ public final class PatchKey implements AutoCloseable {
   private final byte[] salt;
   private final AeadCipher cipher;
 
-  /** The secrets from which the keys of one patch's files are derived. The data key stays open, and belongs to the caller. */
+  /**
+   * The secrets from which the keys of one patch's files are derived. The data key stays open, and
+   * belongs to the caller.
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Source(DataKey newer, SealContext content, byte[] olderSecret) {
-    /** Returns the key for a new file. It must seal each patch window, and the table, at most once. */
-    public PatchKey draw(int segment) {
-      return new PatchKey(this, segment, Salts.draw());
+  public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
+    /**
+     * Returns the key for a new file. It must seal each patch window, and the table, at most once.
+     */
+    public PatchKey generate(int segment) {
+      return new PatchKey(this, segment, Salts.generate());
     }
 
     /** Returns the key of the file with this head. */
@@ -41,7 +46,7 @@ public final class PatchKey implements AutoCloseable {
     }
   }
 
-  private PatchKey(Source source, int segment, byte[] salt) {
+  private PatchKey(KeyMaterial source, int segment, byte[] salt) {
     this.geometry = source.content().geometry();
     this.segment = segment;
     this.salt = salt;
@@ -61,22 +66,27 @@ public final class PatchKey implements AutoCloseable {
     return ByteBuffer.allocate(salt.length + table.length).put(salt).put(table).array();
   }
 
-  public byte[] seal(Unit unit) {
+  public byte[] seal(PatchWindow unit) {
     return seal(UNIT, unit.blocks().numbers()[0], unit.bytes());
   }
 
-  /** Opens the first {@link PatchHead#length} bytes of the file. 
- * @throws EnvelopeException if the table is malformed, was altered, or is for another delta base
- */
+  /**
+   * Opens the first {@link PatchHead#length} bytes of the file.
+   *
+   * @throws EnvelopeException if the table is malformed, was altered, or is for another delta base
+   */
   public PatchHead openHead(byte[] head) throws EnvelopeException {
     return PatchHead.of(
         geometry, segment, open(TABLE, 0, Arrays.copyOfRange(head, salt.length, head.length)));
   }
 
-  /** Authenticates and decrypts one patch window.
- * @throws EnvelopeException if the window was altered, or is for another delta base */
-  public Unit open(PatchHead.Place place, byte[] sealed) throws EnvelopeException {
-    return new Unit(place.blocks(), open(UNIT, place.firstBlock(), sealed));
+  /**
+   * Authenticates and decrypts one patch window.
+   *
+   * @throws EnvelopeException if the window was altered, or is for another delta base
+   */
+  public PatchWindow open(PatchHead.WindowLocation place, byte[] sealed) throws EnvelopeException {
+    return new PatchWindow(place.blocks(), open(UNIT, place.firstBlock(), sealed));
   }
 
   private synchronized byte[] seal(int kind, int block, byte[] plain) {

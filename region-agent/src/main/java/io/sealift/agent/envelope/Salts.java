@@ -9,7 +9,7 @@ public final class Salts {
   private Salts() {}
 
   /** Returns 32 new random bytes. */
-  public static byte[] draw() {
+  public static byte[] generate() {
     byte[] salt = new byte[SegmentFormat.SALT_LENGTH];
     RANDOM.nextBytes(salt);
     return salt;

@@ -1,6 +1,6 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.SealId;
 import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
@@ -66,7 +66,7 @@ final class SegmentFormat {
    * Returns the length of frames and padding together: a multiple of the block size, but no more
    * than the plain bytes.
    */
-  static long paddedLength(Blocks blocks, long frameBytes) {
+  static long paddedLength(BlockSet blocks, long frameBytes) {
     long step = blocks.geometry().blockSizeBytes();
     return Math.min(blocks.bytes(), (frameBytes + step - 1) / step * step);
   }

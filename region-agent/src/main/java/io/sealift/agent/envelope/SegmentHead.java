@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.net.http.ByteRange;
@@ -57,7 +57,7 @@ public final class SegmentHead {
     if (data.isEmpty()) {
       throw new EnvelopeException("block table: no block holds data");
     }
-    this.hashes = new BlockHashes(new Blocks(geometry, segment, data), all.toByteArray());
+    this.hashes = new BlockHashes(new BlockSet(geometry, segment, data), all.toByteArray());
   }
 
   /** The blocks that hold data, and their hashes. All other blocks are zero. */
@@ -86,14 +86,14 @@ public final class SegmentHead {
 
   /** Returns the receipt of a file with this head that this attempt wrote. */
   public SegmentReceipt receipt(AttemptId attempt) {
-    Blocks blocks = hashes.blocks();
+    BlockSet blocks = hashes.blocks();
     return new SegmentReceipt(
         blocks.segment(), attempt, blocks.count(), blocks.bytes(), fileLength(), digest);
   }
 
   /**
-   * Whether this receipt was issued for this head. Without this check, the file of an older attempt, which is
-   * authentic, could replace the current one.
+   * Whether this receipt was issued for this head. Without this check, the file of an older
+   * attempt, which is authentic, could replace the current one.
    */
   public boolean matches(SegmentReceipt receipt) {
     return receipt.equals(receipt(receipt.attempt()));

@@ -72,14 +72,17 @@ final class SegmentKey implements AutoCloseable {
     return cipher;
   }
 
-  /** Returns the cipher, ready for the {@linkplain UnfinishedHead note} of this block. */
+  /** Returns the cipher, ready for the {@linkplain PartialSegmentHead note} of this block. */
   AeadCipher forNote(int block) {
     noncePlace.putInt(0, NOTE_MESSAGE).putLong(Integer.BYTES, firstBlock + block);
     cipher.begin(nonce, new byte[0]);
     return cipher;
   }
 
-  /** Returns padding that is indistinguishable from encrypted frames. Call it only once per key, because its nonce is fixed. */
+  /**
+   * Returns padding that is indistinguishable from encrypted frames. Call it only once per key,
+   * because its nonce is fixed.
+   */
   byte[] padding(int length) {
     byte[] padding = new byte[length];
     noncePlace.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);

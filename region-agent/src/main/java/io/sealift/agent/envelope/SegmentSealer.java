@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.message.SegmentReceipt;
@@ -26,7 +26,7 @@ import java.util.Objects;
  */
 public final class SegmentSealer implements AutoCloseable {
   private final BlockHashes hashes;
-  private final Blocks blocks;
+  private final BlockSet blocks;
   private final SegmentKey key;
   private final byte[] head;
   private final byte[] table;
@@ -37,7 +37,7 @@ public final class SegmentSealer implements AutoCloseable {
 
   /** The bytes of a segment file before its frames and after them. */
   @SuppressWarnings("ArrayRecordComponent") // Written once and never compared.
-  public record Ends(byte[] head, byte[] padding, SegmentReceipt receipt) {}
+  public record HeadAndPadding(byte[] head, byte[] padding, SegmentReceipt receipt) {}
 
   /**
    * Prepares to seal exactly the blocks with these hashes. There must be at least one.
@@ -99,18 +99,18 @@ public final class SegmentSealer implements AutoCloseable {
     frameBytes += length;
   }
 
-  /** The start of the file, with the salt. An {@link UnfinishedHead} needs it. */
+  /** The start of the file, with the salt. An {@link PartialSegmentHead} needs it. */
   public byte[] start() {
     return Arrays.copyOf(head, SegmentFormat.TABLE_OFFSET);
   }
 
-  /** Returns the {@linkplain UnfinishedHead note} for a sealed block. Allowed once for each. */
+  /** Returns the {@linkplain PartialSegmentHead note} for a sealed block. Allowed once for each. */
   public byte[] note(int block, long receivedBytes) {
     if (noted.get(block)) {
       throw new IllegalStateException("block %d has a note".formatted(block));
     }
     noted.set(block);
-    ByteBuffer note = ByteBuffer.allocate(UnfinishedHead.NOTE_LENGTH);
+    ByteBuffer note = ByteBuffer.allocate(PartialSegmentHead.NOTE_LENGTH);
     note.put(table, block * SegmentFormat.ENTRY_LENGTH, SegmentFormat.ENTRY_HASH_OFFSET)
         .putLong(receivedBytes);
     byte[] sealed = new byte[note.capacity() + SegmentFormat.TAG_LENGTH];
@@ -121,7 +121,7 @@ public final class SegmentSealer implements AutoCloseable {
   }
 
   /** Ends the segment. Allowed once, after all blocks. */
-  public Ends finish(AttemptId attempt) {
+  public HeadAndPadding finish(AttemptId attempt) {
     if (finished || !unsealed.isEmpty()) {
       throw new IllegalStateException(
           "segment %d lacks blocks, or is finished".formatted(blocks.segment()));
@@ -129,7 +129,7 @@ public final class SegmentSealer implements AutoCloseable {
     finished = true;
     key.sealTable(table, head);
     long padded = SegmentFormat.paddedLength(blocks, frameBytes);
-    return new Ends(
+    return new HeadAndPadding(
         head,
         key.padding((int) (padded - frameBytes)),
         new SegmentReceipt(

@@ -26,7 +26,7 @@ public final class UnverifiedManifest {
    * The fields that every release writes. They are enough to check the HMAC, so a reader can tell a
    * newer manifest from a damaged one.
    */
-  public record Head(
+  public record StableFields(
       RegionId region,
       SnapshotId snapshotId,
       SealId sealId,
@@ -34,23 +34,23 @@ public final class UnverifiedManifest {
       WrappedKey wrappedKey) {}
 
   /** Supplies the parsed manifest, or throws if parsing it needs a newer release. */
-  interface Claims {
+  interface ManifestSupplier {
     Manifest get() throws EnvelopeException;
   }
 
-  private final Head head;
-  private final Claims claims;
+  private final StableFields head;
+  private final ManifestSupplier claims;
   private final byte[] body;
   private final byte[] hmac;
 
-  UnverifiedManifest(Head head, Claims claims, byte[] body, byte[] hmac) {
+  UnverifiedManifest(StableFields head, ManifestSupplier claims, byte[] body, byte[] hmac) {
     this.head = head;
     this.claims = claims;
     this.body = body;
     this.hmac = hmac;
   }
 
-  public Head head() {
+  public StableFields head() {
     return head;
   }
 
@@ -69,9 +69,12 @@ public final class UnverifiedManifest {
     return claims.get();
   }
 
-  /** Returns the manifest after proving that it was written under this data key. 
- * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the HMAC does not match, or {@code NEEDS_UPGRADE} if the manifest is authentic but needs a newer release
- */
+  /**
+   * Returns the manifest after proving that it was written under this data key.
+   *
+   * @throws EnvelopeException with {@code SOURCE_CORRUPT} if the HMAC does not match, or {@code
+   *     NEEDS_UPGRADE} if the manifest is authentic but needs a newer release
+   */
   public Manifest verify(DataKey dataKey) throws EnvelopeException {
     if (!MessageDigest.isEqual(
         hmac(dataKey, new SealContext(head.sealId(), head.geometry()), body), hmac)) {

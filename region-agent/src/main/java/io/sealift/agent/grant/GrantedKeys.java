@@ -14,9 +14,11 @@ import io.sealift.protocol.message.SourceSnapshot;
  */
 public record GrantedKeys(
     SourceAgents agents, SourceClient client, KeyCache<SourceSnapshot> cache) {
-  /** Returns the key of a source snapshot, from the cache or by a new grant. 
- * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
- */
+  /**
+   * Returns the key of a source snapshot, from the cache or by a new grant.
+   *
+   * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
+   */
   public DataKey get(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     return cache.get(source, () -> request(source, ticket, trace, stop));
@@ -24,9 +26,10 @@ public record GrantedKeys(
 
   /**
    * Returns the key of a source snapshot by a new grant. Preflight uses this to test the grant
-   * itself. 
- * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
- */
+   * itself.
+   *
+   * @throws FailureException as {@link SourceClient#request} does, if no agent grants the key
+   */
   public DataKey grant(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
     return cache.renew(source, () -> request(source, ticket, trace, stop));
@@ -34,7 +37,7 @@ public record GrantedKeys(
 
   private DataKey request(SourceSnapshot source, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
-    return agents.first(
+    return agents.callAny(
         source.region(),
         stop,
         agent -> client.request(agent, ticket, source.sealId(), trace, stop));

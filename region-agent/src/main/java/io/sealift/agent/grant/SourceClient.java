@@ -3,9 +3,9 @@ package io.sealift.agent.grant;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.transfer.AgentSigner;
+import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.SignedCall;
-import io.sealift.agent.transfer.SurveyReply;
-import io.sealift.blocks.patch.Survey;
+import io.sealift.blocks.patch.FingerprintExchange;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -14,13 +14,13 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.PinnedClients;
+import io.sealift.protocol.message.AgentErrorResponse;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.protocol.message.CodedRefusal;
 import io.sealift.protocol.message.PeerJson;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,7 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests the data keys and manifests of snapshots from agents of the source region, and answers their requests for fingerprints. Safe for use by many threads.
+ * Requests the data keys and manifests of snapshots from agents of the source region, and answers
+ * their requests for fingerprints. Safe for use by many threads.
  */
 public final class SourceClient {
   public static final String GRANTS = "/v1/grants";
@@ -72,9 +73,11 @@ public final class SourceClient {
    * Requests the data key of the ticket's snapshot. The caller must close the key.
    *
    * @param expected the sealed content that the snapshot must still hold
-   * @param trace the span that needs the key 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code NEEDS_UPGRADE}, or the code of the source's key service or store
- */
+   * @param trace the span that needs the key
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
+   *     SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code
+   *     NEEDS_UPGRADE}, or the code of the source's key service or store
+   */
   public DataKey request(
       AgentRegistered agent, String ticket, SealId expected, TraceParent trace, StopSignal stop)
       throws FailureException {
@@ -92,9 +95,11 @@ public final class SourceClient {
    * Requests the manifest file of a snapshot, which is not authenticated yet.
    *
    * @param ticket the ticket for the snapshot's segments
-   * @param trace the span that needs the manifest 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code SOURCE_GONE} if the snapshot was deleted, {@code TICKET_REFUSED}, or the code of the source's store
- */
+   * @param trace the span that needs the manifest
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
+   *     SOURCE_GONE} if the snapshot was deleted, {@code TICKET_REFUSED}, or the code of the
+   *     source's store
+   */
   public String manifest(
       AgentRegistered agent, SnapshotId snapshot, String ticket, TraceParent trace, StopSignal stop)
       throws FailureException {
@@ -106,33 +111,38 @@ public final class SourceClient {
   }
 
   /**
-   * Sends a reply in a fingerprint exchange. Returns the source's next question, or empty if it has none.
+   * Sends a reply in a fingerprint exchange. Returns the source's next question, or empty if it has
+   * none.
    *
-   * @param ticket the ticket for the snapshot's segments 
- * @throws FailureException with {@code UNSUPPORTED} if the source refuses the exchange or its question is malformed; otherwise as {@link #manifest} does
- */
-  public Optional<byte[]> survey(
+   * @param ticket the ticket for the snapshot's segments
+   * @throws FailureException with {@code UNSUPPORTED} if the source refuses the exchange or its
+   *     question is malformed; otherwise as {@link #manifest} does
+   */
+  public Optional<byte[]> exchangeFingerprints(
       AgentRegistered agent,
       SnapshotId snapshot,
       String ticket,
-      SurveyReply reply,
+      FingerprintReply reply,
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
     HttpCall request =
         request(
             agent,
-            new SignedCall("POST", SurveyReply.PATH + snapshot, ticket),
+            new SignedCall("POST", FingerprintReply.PATH + snapshot, ticket),
             trace,
             BODY_TIMEOUT);
     return question(
-        answer(agent, request.fetch(reply.encode(), 2 * Survey.MAX_OUTLINE_BYTES), stop));
+        answer(
+            agent, request.fetch(reply.encode(), 2 * FingerprintExchange.MAX_OUTLINE_BYTES), stop));
   }
 
   static Optional<byte[]> question(String answer) throws FailureException {
     try {
-      byte[] question = PeerJson.read(answer.getBytes(StandardCharsets.UTF_8), SurveyQuestion.class).question();
-return question.length > 0 ? Optional.of(question) : Optional.empty();
+      byte[] question =
+          PeerJson.read(answer.getBytes(StandardCharsets.UTF_8), FingerprintQuestion.class)
+              .question();
+      return question.length > 0 ? Optional.of(question) : Optional.empty();
     } catch (NewerReleaseException e) {
       throw needsUpgrade("the source's question", e);
     } catch (IOException e) {
@@ -141,12 +151,12 @@ return question.length > 0 ? Optional.of(question) : Optional.empty();
   }
 
   /**
-   * The answer to a {@link SurveyReply}.
+   * The answer to a {@link FingerprintReply}.
    *
    * @param question base64 in JSON; empty if the fingerprint exchange is complete
    */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
-  public record SurveyQuestion(byte[] question) {}
+  public record FingerprintQuestion(byte[] question) {}
 
   private HttpCall request(
       AgentRegistered agent, SignedCall call, TraceParent trace, Duration timeout) {
@@ -162,9 +172,9 @@ return question.length > 0 ? Optional.of(question) : Optional.empty();
   }
 
   private static String answer(
-      AgentRegistered agent, CompletableFuture<HttpAnswer> sent, StopSignal stop)
+      AgentRegistered agent, CompletableFuture<BufferedResponse> sent, StopSignal stop)
       throws FailureException {
-    HttpAnswer response =
+    BufferedResponse response =
         await(sent.orTimeout(BODY_TIMEOUT.toSeconds(), TimeUnit.SECONDS), agent, stop);
     if (response.status() != 200) {
       throw refused(agent.agentId(), response.status(), response.text());
@@ -172,8 +182,8 @@ return question.length > 0 ? Optional.of(question) : Optional.empty();
     return response.text();
   }
 
-  private static HttpAnswer await(
-      CompletableFuture<HttpAnswer> answer, AgentRegistered agent, StopSignal stop)
+  private static BufferedResponse await(
+      CompletableFuture<BufferedResponse> answer, AgentRegistered agent, StopSignal stop)
       throws FailureException {
     try {
       while (true) {
@@ -196,7 +206,7 @@ return question.length > 0 ? Optional.of(question) : Optional.empty();
               .formatted(agent.agentId(), agent.controlEndpoint(), reason(e)),
           e);
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     } finally {
       answer.cancel(true);
     }
@@ -248,7 +258,7 @@ return question.length > 0 ? Optional.of(question) : Optional.empty();
 
   private static FailureException refusedWithCode(AgentId agent, String body) {
     try {
-      CodedRefusal refusal = CodedRefusal.read(body);
+      AgentErrorResponse refusal = AgentErrorResponse.read(body);
       return new FailureException(refusal.code(), oneLine(refusal.message()));
     } catch (IOException e) {
       return unreachable(agent, "its refusal is malformed");

@@ -30,11 +30,11 @@ public final class SourceManifests {
   private final SourceClient client;
 
   // Holds futures, so that an attempt can be stopped while it waits for another one's request.
-  private final AsyncCache<SnapshotId, Checked> known =
-      ManifestCache.limited(Checked::manifest).buildAsync();
+  private final AsyncCache<SnapshotId, VerifiedManifest> known =
+      ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
 
   /** The manifest of a source, and the hashes in it. */
-  public record Checked(Manifest manifest, DiskHashes hashes) {}
+  public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
 
   public SourceManifests(SourceAgents agents, SourceClient client) {
     this.agents = agents;
@@ -42,13 +42,15 @@ public final class SourceManifests {
   }
 
   /**
-   * Returns the manifest of the task's source. 
+   * Returns the manifest of the task's source.
    *
    * @param dataKey seals the source
-   * @param ticket the ticket for the snapshot's segments 
- * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link SourceClient#manifest} does
- */
-  public Checked get(
+   * @param ticket the ticket for the snapshot's segments
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes
+   *     than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link
+   *     SourceClient#manifest} does
+   */
+  public VerifiedManifest get(
       TaskMessage.CopySegment task,
       DataKey dataKey,
       String ticket,
@@ -56,10 +58,10 @@ public final class SourceManifests {
       StopSignal stop)
       throws FailureException {
     SourceSnapshot source = task.snapshot().source().orElseThrow();
-    CompletableFuture<Checked> own = new CompletableFuture<>();
-    @Nullable CompletableFuture<Checked> other =
+    CompletableFuture<VerifiedManifest> own = new CompletableFuture<>();
+    @Nullable CompletableFuture<VerifiedManifest> other =
         known.asMap().putIfAbsent(source.snapshotId(), own);
-    @Nullable Checked checked = other == null ? null : await(other, stop);
+    @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
     try {
       if (checked == null) {
         // Also fetch it if another attempt's request failed: that job may only have been paused.
@@ -73,8 +75,8 @@ public final class SourceManifests {
     }
   }
 
-  private static @Nullable Checked await(CompletableFuture<Checked> other, StopSignal stop)
-      throws FailureException {
+  private static @Nullable VerifiedManifest await(
+      CompletableFuture<VerifiedManifest> other, StopSignal stop) throws FailureException {
     while (!other.isDone()) {
       stop.check();
       other.copy().completeOnTimeout(null, StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS).join();
@@ -88,7 +90,7 @@ public final class SourceManifests {
     SnapshotId snapshot = source.snapshotId();
     byte[] file =
         agents
-            .first(
+            .callAny(
                 source.region(),
                 stop,
                 agent -> client.manifest(agent, snapshot, ticket, trace, stop))
@@ -102,11 +104,11 @@ public final class SourceManifests {
     return file;
   }
 
-  private static Checked open(SourceSnapshot source, byte[] file, DataKey dataKey)
+  private static VerifiedManifest open(SourceSnapshot source, byte[] file, DataKey dataKey)
       throws FailureException {
     try {
       Manifest manifest = ManifestCodec.parse(file).claims();
-      return new Checked(manifest, manifest.openHashes(dataKey));
+      return new VerifiedManifest(manifest, manifest.openHashes(dataKey));
     } catch (EnvelopeException e) {
       throw new FailureException(
           e.code(),

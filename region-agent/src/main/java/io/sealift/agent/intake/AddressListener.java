@@ -74,16 +74,20 @@ public final class AddressListener implements RecordHandler {
   }
 
   /** Takes every directive that the next handler has decoded, and ignores all but addresses. */
-  public synchronized void heard(DirectiveMessage message) {
+  public synchronized void onDirective(DirectiveMessage message) {
     if (message instanceof AgentAddress address) {
       AgentRegistered agent = address.agent();
       running.compute(agent.name(), (name, before) -> address.silent() ? null : agent);
-      agents.heard(agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
+      agents.recordRegistration(
+          agent, steady.instant().minus(address.silent() ? SILENCE : Duration.ZERO));
     }
   }
 
-  /** Marks all running agents as live again, even after a failed call. An agent counts as running until a coordinator reports it as silent or gone. */
+  /**
+   * Marks all running agents as live again, even after a failed call. An agent counts as running
+   * until a coordinator reports it as silent or gone.
+   */
   public synchronized void refresh() {
-    running.values().forEach(agent -> agents.heard(agent, steady.instant()));
+    running.values().forEach(agent -> agents.recordRegistration(agent, steady.instant()));
   }
 }

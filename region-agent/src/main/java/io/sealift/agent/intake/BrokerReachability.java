@@ -10,7 +10,10 @@ import org.apache.kafka.common.Metric;
  * thread.
  */
 final class BrokerReachability {
-  /** How long the consumer may have no connection. Connections are replaced from time to time, and a new one takes a moment. */
+  /**
+   * How long the consumer may have no connection. Connections are replaced from time to time, and a
+   * new one takes a moment.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Metric connections;

@@ -4,12 +4,12 @@ import io.sealift.model.AgentName;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.security.authority.RoleCertificate;
-import io.sealift.security.tls.Expiry;
-import io.sealift.security.tls.ExpiryLog;
-import io.sealift.security.tls.OwnCertificate;
+import io.sealift.security.tls.CertificateExpiry;
+import io.sealift.security.tls.CertificateExpiryLog;
 import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -18,7 +18,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Sends the agent's Kafka client certificate to the coordinators, and stores the renewed one that they return. The private key is never sent. Runs on a background thread.
+ * Sends the agent's Kafka client certificate to the coordinators, and stores the renewed one that
+ * they return. The private key is never sent. Runs on a background thread.
  */
 public final class CertificateRenewal implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(5);
@@ -27,16 +28,16 @@ public final class CertificateRenewal implements AutoCloseable {
   private static final Duration URGENT_BEFORE_EXPIRY = Duration.ofHours(1);
 
   private final AgentName agent;
-  private final OwnCertificate own;
+  private final ReloadingCertificate own;
   private final KafkaReporter reporter;
   private final InstantSource clock;
-  private final Schedule timer = new Schedule("certificate-renewal");
-  private final ExpiryLog warnings = new ExpiryLog();
+  private final BackgroundScheduler timer = new BackgroundScheduler("certificate-renewal");
+  private final CertificateExpiryLog warnings = new CertificateExpiryLog();
   private long checks;
   private boolean wasRenewed;
 
   public CertificateRenewal(
-      AgentName agent, OwnCertificate own, KafkaReporter reporter, InstantSource clock) {
+      AgentName agent, ReloadingCertificate own, KafkaReporter reporter, InstantSource clock) {
     this.agent = agent;
     this.own = own;
     this.reporter = reporter;
@@ -49,7 +50,7 @@ public final class CertificateRenewal implements AutoCloseable {
   }
 
   /** Sends the certificate again, in case no coordinator was running when the agent started. */
-  public void showSoon() {
+  public void resendSoon() {
     timer.once(this::show);
   }
 
@@ -59,13 +60,15 @@ public final class CertificateRenewal implements AutoCloseable {
     boolean isTurn = checks % AgentMessage.CertificateHeld.INTERVAL.dividedBy(CHECK) == 0;
     boolean isUrgent = end.isBefore(now.plus(URGENT_BEFORE_EXPIRY));
     if (isUrgent) {
-      reporter.pace().wake();
+      reporter.idleState().wake();
     }
     if (isTurn || isUrgent) {
       show();
     }
     // Do not warn at the first check, because a renewal may be on its way.
-    if (isTurn && checks > 0 && end.isBefore(wasRenewed ? now : now.plus(Expiry.WARNING))) {
+    if (isTurn
+        && checks > 0
+        && end.isBefore(wasRenewed ? now : now.plus(CertificateExpiry.WARNING))) {
       warnings.warn(own.file().toString(), end, now);
     }
     checks++;
@@ -78,7 +81,7 @@ public final class CertificateRenewal implements AutoCloseable {
   }
 
   /** Takes every directive, and ignores all but the renewals of this agent's certificate. */
-  public void heard(DirectiveMessage message) {
+  public void onDirective(DirectiveMessage message) {
     if (message instanceof DirectiveMessage.CertificateRenewed renewed
         && renewed.region().equals(agent.region())) {
       timer.once(() -> store(renewed.certificate()));
@@ -90,11 +93,11 @@ public final class CertificateRenewal implements AutoCloseable {
       X509Certificate renewed = Pem.certificates("the renewal", text).get(0);
       if (new RoleCertificate(Directories.of(own.file())).renew(renewed)) {
         wasRenewed = true;
-        ExpiryLog.renewed(own.file(), Expiry.of(renewed));
+        CertificateExpiryLog.renewed(own.file(), CertificateExpiry.of(renewed));
         show();
       }
     } catch (IOException e) {
-      ExpiryLog.notRenewed(e);
+      CertificateExpiryLog.notRenewed(e);
     }
   }
 

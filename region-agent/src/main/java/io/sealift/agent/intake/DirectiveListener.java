@@ -1,12 +1,12 @@
 package io.sealift.agent.intake;
 
 import io.sealift.agent.attempt.TargetDirectives;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.store.StoreAdmission;
+import io.sealift.model.AccessRight;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.net.kafka.AgeAwareHandler;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
@@ -39,7 +39,7 @@ public final class DirectiveListener extends AgeAwareHandler {
   private final TicketVerifier tickets;
   private final TargetDirectives directives;
   private final StoreAdmission admission;
-  private final KnownKeys keys;
+  private final KeyDirectiveTracker keys;
   private final CoordinatorTime time;
   private Consumer<DirectiveMessage> observer = message -> {};
 
@@ -50,7 +50,7 @@ public final class DirectiveListener extends AgeAwareHandler {
       TicketVerifier tickets,
       TargetDirectives directives,
       StoreAdmission admission,
-      KnownKeys keys,
+      KeyDirectiveTracker keys,
       CoordinatorTime time,
       InstantSource clock) {
     super(clock);
@@ -92,29 +92,33 @@ public final class DirectiveListener extends AgeAwareHandler {
       } else if (key.startsWith(StoreAccepted.KIND)) {
         admission.forget(new RegionId(key.substring(StoreAccepted.KIND.length())));
       } else if (key.startsWith(RightWithdrawn.KIND)) {
-        tickets.restore(new Right(key.substring(RightWithdrawn.KIND.length())));
+        tickets.restore(new AccessRight(key.substring(RightWithdrawn.KIND.length())));
       }
     } catch (MessageFormatException | IllegalArgumentException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("directive skipped");
     }
   }
 
-  /** Decodes a directive. If it needs a newer release, its record key still names the right, job or key that must be blocked. */
+  /**
+   * Decodes a directive. If it needs a newer release, its record key still names the right, job or
+   * key that must be blocked.
+   */
   private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
     try {
       return codec.decode(value);
     } catch (MessageFormatException e) {
       if (e.newer().isPresent() && key.startsWith(RightWithdrawn.KIND)) {
-        return new RightWithdrawn(new Right(key.substring(RightWithdrawn.KIND.length())));
+        return new RightWithdrawn(new AccessRight(key.substring(RightWithdrawn.KIND.length())));
       }
       e.newer().ifPresent(why -> directives.hold(key, why));
-      e.newer().ifPresent(why -> keys.heardNewer(key, why));
+      e.newer().ifPresent(why -> keys.markNeedsUpgrade(key, why));
       throw e;
     }
   }
 
   /**
-   * Drops the ticket keys of coordinators that have stopped announcing them. Usually another coordinator withdraws such keys, but after a loss of Kafka only the agents know them.
+   * Drops the ticket keys of coordinators that have stopped announcing them. Usually another
+   * coordinator withdraws such keys, but after a loss of Kafka only the agents know them.
    */
   private void forgetSilent(String heard) {
     missed.remove(heard);
@@ -134,7 +138,7 @@ public final class DirectiveListener extends AgeAwareHandler {
       Instant now = key.wallClock().orElse(key.at());
       Instant confirmed = key.confirmed().orElse(now);
       if (isNew(record)) {
-        time.heard(now, confirmed);
+        time.recordAnnouncement(now, confirmed);
       } else {
         time.resume(new CoordinatorTime.Estimate(confirmed, confirmed));
       }
@@ -143,11 +147,11 @@ public final class DirectiveListener extends AgeAwareHandler {
     } else if (message instanceof DirectiveMessage.RegionDirective ofRegion) {
       directives.apply(ofRegion);
     } else if (message instanceof StoreAccepted store) {
-      admission.heard(store);
+      admission.apply(store);
     } else if (message instanceof DirectiveMessage.KeyRingAccepted ring) {
-      keys.heard(ring);
+      keys.apply(ring);
     } else if (message instanceof DirectiveMessage.KeyKnown key) {
-      keys.heard(key);
+      keys.apply(key);
     } else if (message instanceof RightWithdrawn withdrawn) {
       tickets.withdraw(withdrawn.right());
     }

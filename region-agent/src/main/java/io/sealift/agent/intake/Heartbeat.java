@@ -4,7 +4,7 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.model.AgentName;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the agent and names its running attempts, as often as its {@link Pace} says. Removes
- * the registration when it is closed.
+ * Registers the agent and names its running attempts, as often as its {@link IdleState} says.
+ * Removes the registration when it is closed.
  */
 public final class Heartbeat implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Heartbeat.class);
@@ -23,7 +23,7 @@ public final class Heartbeat implements AutoCloseable {
   private final KafkaReporter reporter;
   private final RunningAttempts attempts;
   private final Supplier<AgentRegistered> registration;
-  private final Schedule timer = new Schedule("heartbeat");
+  private final BackgroundScheduler timer = new BackgroundScheduler("heartbeat");
 
   private Optional<AgentRegistered> last = Optional.empty();
   private volatile boolean started;
@@ -44,14 +44,14 @@ public final class Heartbeat implements AutoCloseable {
   /** Registers the agent at once, and then periodically. */
   public void start() {
     started = true;
-    timer.repeat(Duration.ZERO, Pace.TICK, this::speak);
+    timer.repeat(Duration.ZERO, IdleState.TICK, this::speak);
   }
 
   private void speak() {
-    attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::hint);
+    attempts.message(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
     AgentRegistered agent = registration.get();
     // A changed registration wakes a resting agent, unless only the time, the view or the space has
-// changed. On ZFS, the total space changes, too.
+    // changed. On ZFS, the total space changes, too.
     var steady =
         Optional.of(
             agent
@@ -60,12 +60,12 @@ public final class Heartbeat implements AutoCloseable {
                 .withStoreFreeBytes(0)
                 .withStoreTotalBytes(Long.signum(agent.storeTotalBytes())));
     if (!steady.equals(last)) {
-      reporter.pace().wake();
+      reporter.idleState().wake();
       last = steady;
     }
     // The heartbeat may have been closed while the registration was being built.
-    if (reporter.pace().tick() && !closed) {
-      reporter.register(agent.withResting(reporter.pace().isResting()));
+    if (reporter.idleState().tick() && !closed) {
+      reporter.register(agent.withResting(reporter.idleState().isResting()));
     }
   }
 

@@ -5,8 +5,8 @@ import io.sealift.agent.attempt.Reporter;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
+import io.sealift.net.kafka.ClockSafeClient;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.SteadyClient;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.message.AgentMessage;
@@ -38,48 +38,51 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The most damage reports that are queued; further ones are dropped. The next read or scrub finds that damage again. */
+  /**
+   * The most damage reports that are queued; further ones are dropped. The next read or scrub finds
+   * that damage again.
+   */
   private static final int MAX_DAMAGE_REPORTS = 1000;
 
   private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
   private final JsonMessageCodec<AgentMessage> agents = JsonMessageCodec.of(AgentMessage.class);
   private final BlockingQueue<ReportMessage> damage = new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();
-  private final Pace pace;
+  private final IdleState pace;
   private final String reportsTopic;
   private final String agentsTopic;
 
-  private final SteadyClient<KafkaProducer<String, byte[]>> producer;
+  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
 
   public KafkaReporter(KafkaSettings kafka, RegionId region) {
-    this(kafka, region, Pace.REST_AFTER);
+    this(kafka, region, IdleState.REST_AFTER);
   }
 
   /** Creates a reporter for an agent that rests after being idle for {@code restAfter}. */
   public KafkaReporter(KafkaSettings kafka, RegionId region, Duration restAfter) {
-    this.pace = new Pace(restAfter);
+    this.pace = new IdleState(restAfter);
     this.reportsTopic = Topics.reports(region);
     this.agentsTopic = Topics.agents(region);
     Map<String, Object> properties = kafka.producer();
 
     // The brokers refuse compressed records from agents.
-properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
     // Open connections and metadata refreshes cost an idle site traffic. Errors still refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
-    this.producer = SteadyClient.lazyProducer(properties);
+    this.producer = ClockSafeClient.lazyProducer(properties);
   }
 
   /** Returns the agent's idle state. A report about work, or a failed send, wakes the agent. */
-  public Pace pace() {
+  public IdleState idleState() {
     return pace;
   }
 
   @Override
-  public void hint(ReportMessage message) {
+  public void sendBestEffort(ReportMessage message) {
     if (message instanceof ReportMessage.StoreInventory
         || message instanceof ReportMessage.KeyRingChecked) {
       if (pace.isDue(message.getClass().getName(), message)) {
@@ -108,7 +111,7 @@ properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
   public Reporter in(TraceParent trace) {
     return new Reporter() {
       @Override
-      public void hint(ReportMessage message) {
+      public void sendBestEffort(ReportMessage message) {
         sendAndForget(traced(message));
       }
 
@@ -150,7 +153,8 @@ properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
   }
 
   /**
-   * Replaces the agent's last diagnosis, and returns whether Kafka has it. Does not wake a resting agent.
+   * Replaces the agent's last diagnosis, and returns whether Kafka has it. Does not wake a resting
+   * agent.
    */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
     var record =
@@ -163,7 +167,10 @@ properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     }
   }
 
-  /** Sends the agent's certificate to the coordinators. A separate record key keeps compaction from dropping it. */
+  /**
+   * Sends the agent's certificate to the coordinators. A separate record key keeps compaction from
+   * dropping it.
+   */
   void show(AgentMessage.CertificateHeld held) {
     replace("certificate/" + held.agentId(), held);
   }
@@ -174,9 +181,11 @@ properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     }
   }
 
-/** Removes the agent's registration with a tombstone.
- * @throws ReportFailedException if Kafka did not acknowledge the tombstone
- */
+  /**
+   * Removes the agent's registration with a tombstone.
+   *
+   * @throws ReportFailedException if Kafka did not acknowledge the tombstone
+   */
   public void unregister(AgentId agentId) throws ReportFailedException {
     await(new ProducerRecord<String, byte @Nullable []>(agentsTopic, agentId.value(), null));
   }
@@ -198,7 +207,10 @@ properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
     }
   }
 
-  /** Handles the result of a send. Logs only the first failure in a row, because an outage can last for days. */
+  /**
+   * Handles the result of a send. Logs only the first failure in a row, because an outage can last
+   * for days.
+   */
   private void sent(String topic, @Nullable Exception problem) {
     if (problem == null) {
       failingTopics.remove(topic);

@@ -1,9 +1,9 @@
 package io.sealift.agent.intake;
 
 import io.sealift.model.RegionId;
-import io.sealift.net.kafka.AdminAnswers;
+import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.KafkaWait;
+import io.sealift.net.kafka.KafkaStartupWait;
 import io.sealift.net.kafka.ShareGroupLimits;
 import io.sealift.net.kafka.Topics;
 import java.time.Duration;
@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 public record ShareGroup(RegionId region) {
   private static final Logger LOGGER = LoggerFactory.getLogger(ShareGroup.class);
 
-  /** The duration of a record's acquisition lock: the minimum that Kafka allows by default. An agent needs it only until a task's attempt starts. */
+  /**
+   * The duration of a record's acquisition lock: the minimum that Kafka allows by default. An agent
+   * needs it only until a task's attempt starts.
+   */
   private static final Duration LOCK = Duration.ofSeconds(15);
 
   private static final Map<String, String> NECESSARY =
@@ -45,9 +48,9 @@ public record ShareGroup(RegionId region) {
           Long.toString(LOCK.toMillis()));
 
   /**
-   * With these settings, the broker gives a member its partitions in the answer to its first heartbeat. By default,
-   * the member waits for the second or third one, 5 s each. Older brokers lack these settings and
-   * this delay.
+   * With these settings, the broker gives a member its partitions in the answer to its first
+   * heartbeat. By default, the member waits for the second or third one, 5 s each. Older brokers
+   * lack these settings and this delay.
    */
   private static final Map<String, String> PROMPT_ASSIGNMENT =
       Map.of("share.assignment.interval.ms", "0", "share.assignor.offload.enable", "false");
@@ -70,7 +73,7 @@ public record ShareGroup(RegionId region) {
    */
   public void configure(KafkaSettings kafka, Consumer<String> waits) throws InterruptedException {
     try {
-      new KafkaWait(kafka, waits).until(this::configure);
+      new KafkaStartupWait(kafka, waits).until(this::configure);
     } catch (KafkaException e) {
       throw new IllegalStateException(
           "cannot configure share group %s: %s".formatted(name(), e.getMessage()), e);
@@ -113,6 +116,6 @@ public record ShareGroup(RegionId region) {
     deleted.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), OpType.DELETE)));
     ConfigResource group = new ConfigResource(ConfigResource.Type.GROUP, name());
 
-    AdminAnswers.value(admin.incrementalAlterConfigs(Map.of(group, changes)).all());
+    AdminFutures.await(admin.incrementalAlterConfigs(Map.of(group, changes)).all());
   }
 }

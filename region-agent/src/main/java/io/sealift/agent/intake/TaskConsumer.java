@@ -32,21 +32,28 @@ import org.slf4j.LoggerFactory;
  * Runs the tasks of the region's share group, as many at once as there are slots, until it is
  * stopped.
  *
- * <p>One task more than there are slots is prefetched. It waits for a copy slot, and is ready to copy when another task syncs, reports and ends. Only one is prefetched, because a task that waits here
- * cannot be done by another agent.
+ * <p>One task more than there are slots is prefetched. It waits for a copy slot, and is ready to
+ * copy when another task syncs, reports and ends. Only one is prefetched, because a task that waits
+ * here cannot be done by another agent.
  */
 public final class TaskConsumer implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskConsumer.class);
   private static final Duration HAND_BACK_TIMEOUT = Duration.ofSeconds(30);
   private static final int AHEAD = 1;
 
-  /** The most hung attempts that give up their slots. It is limited, because each of them keeps a thread and a few MiB. */
+  /**
+   * The most hung attempts that give up their slots. It is limited, because each of them keeps a
+   * thread and a few MiB.
+   */
   private static final int MOST_STUCK = 16;
 
-  /** How often a task that hangs in this agent is released to other agents. Kafka delivers a record five times. */
+  /**
+   * How often a task that hangs in this agent is released to other agents. Kafka delivers a record
+   * five times.
+   */
   private static final int RELEASES = 3;
 
-  private final Work work;
+  private final TaskRunner work;
   private final int slots;
   private final TaskReader reader;
   private final Traces traces = new Traces();
@@ -60,12 +67,12 @@ public final class TaskConsumer implements AutoCloseable {
 
   /** The work on one task. */
   @FunctionalInterface
-  public interface Work {
+  public interface TaskRunner {
     /**
      * Runs the task, and returns when its success or failure is durably reported.
      *
      * @param freeSlot lets another task start, because this one hangs
- * @throws ReportFailedException if Kafka did not acknowledge the result
+     * @throws ReportFailedException if Kafka did not acknowledge the result
      */
     void run(TaskMessage task, TraceParent trace, Runnable freeSlot) throws ReportFailedException;
   }
@@ -78,13 +85,13 @@ public final class TaskConsumer implements AutoCloseable {
    * @param pace a resting agent takes no tasks
    */
   public record Capacity(
-      int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, Pace pace) {}
+      int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
 
   /** The group must be configured before the consumer starts. */
   public TaskConsumer(
       KafkaSettings kafka,
       ShareGroup group,
-      Work work,
+      TaskRunner work,
       Capacity capacity,
       KafkaHealth health,
       MeterRegistry meters) {
@@ -98,7 +105,8 @@ public final class TaskConsumer implements AutoCloseable {
     AtomicInteger number = new AtomicInteger();
     this.workers =
         Executors.newCachedThreadPool(task -> new Thread(task, "slot-" + number.getAndIncrement()));
-    this.fetching = new TaskFetcher(kafka, group, new Places(), stopped, health, capacity.pace());
+    this.fetching =
+        new TaskFetcher(kafka, group, new SlotWorkers(), stopped, health, capacity.pace());
     this.fetcher = new Thread(fetching, "task-fetcher");
   }
 
@@ -107,8 +115,8 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   /** Notifies the consumer that a topic was deleted and created again. Returns at once. */
-  public void recreated(String topic) {
-    fetching.recreated(topic);
+  public void onTopicRecreated(String topic) {
+    fetching.onTopicRecreated(topic);
   }
 
   /**
@@ -157,10 +165,12 @@ public final class TaskConsumer implements AutoCloseable {
     }
   }
 
-  /** The worker threads. Only the fetcher takes slots, so a free slot that it has seen stays free. */
-  private final class Places implements TaskFetcher.Workers {
+  /**
+   * The worker threads. Only the fetcher takes slots, so a free slot that it has seen stays free.
+   */
+  private final class SlotWorkers implements TaskFetcher.Workers {
     @Override
-    public boolean awaitPlace(Duration timeout) throws InterruptedException {
+    public boolean awaitSlot(Duration timeout) throws InterruptedException {
       return places.awaitFree(timeout);
     }
 
@@ -176,7 +186,7 @@ public final class TaskConsumer implements AutoCloseable {
           && record.deliveryCount().filter(count -> count <= RELEASES).isPresent()) {
         return AcknowledgeType.RELEASE;
       }
-      Place place = new Place();
+      TaskSlot place = new TaskSlot();
       places.take(task.head().jobId(), place);
       workers.execute(() -> TraceScope.run(trace, () -> run(task, trace, place)));
       return AcknowledgeType.ACCEPT;
@@ -184,7 +194,7 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   /** The slot of one task. It becomes free early if the task hangs. */
-  private final class Place implements StopSignal {
+  private final class TaskSlot implements StopSignal {
     private boolean hasEnded;
     private volatile boolean isFree;
 
@@ -208,7 +218,7 @@ public final class TaskConsumer implements AutoCloseable {
     public void check() {}
   }
 
-  private void run(TaskMessage task, TraceParent trace, Place place) {
+  private void run(TaskMessage task, TraceParent trace, TaskSlot place) {
     try {
       work.run(task, trace, place::free);
     } catch (ReportFailedException e) {
@@ -218,7 +228,7 @@ public final class TaskConsumer implements AutoCloseable {
           .setCause(e)
           .log("result not reported; the engine publishes the task again");
     } finally {
-      places.end(task.head().jobId(), place);
+      places.release(task.head().jobId(), place);
       place.end();
     }
   }

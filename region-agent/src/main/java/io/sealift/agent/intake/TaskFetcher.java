@@ -1,6 +1,6 @@
 package io.sealift.agent.intake;
 
-import io.sealift.net.kafka.ClientClock;
+import io.sealift.net.kafka.ConsumerClockGuard;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.KafkaSettings;
 import java.time.Duration;
@@ -42,13 +42,13 @@ public final class TaskFetcher implements Runnable {
   private final Workers workers;
   private final CountDownLatch stopped;
   private final KafkaHealth health;
-  private final Pace pace;
+  private final IdleState pace;
   private volatile boolean isTopicNew;
 
   /** The worker pool that runs the fetched tasks. */
   public interface Workers {
     /** Waits until a task would start at once. Returns false if that takes too long. */
-    boolean awaitPlace(Duration timeout) throws InterruptedException;
+    boolean awaitSlot(Duration timeout) throws InterruptedException;
 
     /**
      * Starts the record's task, and accepts it. Rejects a record without a task for this region.
@@ -64,7 +64,7 @@ public final class TaskFetcher implements Runnable {
       Workers workers,
       CountDownLatch stopped,
       KafkaHealth health,
-      Pace pace) {
+      IdleState pace) {
     this.pace = pace;
     this.kafka = kafka;
     this.group = group;
@@ -91,7 +91,7 @@ public final class TaskFetcher implements Runnable {
    * Notifies the fetcher that a topic was deleted and created again. Kafka's client may ask for the
    * old task topic forever, so it is replaced. Any thread may call this.
    */
-  void recreated(String topic) {
+  void onTopicRecreated(String topic) {
     if (topic.equals(group.topic())) {
       isTopicNew = true;
     }
@@ -114,7 +114,7 @@ public final class TaskFetcher implements Runnable {
   }
 
   // Catches everything, because only this thread takes tasks. For a batch with a damaged version
-// number, the client throws a NullPointerException.
+  // number, the client throws a NullPointerException.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void consume() throws InterruptedException {
     if (health.isUnreachable()) {
@@ -123,13 +123,13 @@ public final class TaskFetcher implements Runnable {
     }
     isTopicNew = false;
     try (KafkaShareConsumer<String, byte[]> consumer = new KafkaShareConsumer<>(properties());
-        ClientClock clock = new ClientClock(consumer::wakeup)) {
+        ConsumerClockGuard clock = new ConsumerClockGuard(consumer::wakeup)) {
       consumer.setAcknowledgementCommitCallback((records, problem) -> logFailure(problem));
       consumer.subscribe(List.of(group.topic()));
       BrokerReachability brokers = new BrokerReachability(consumer);
       boolean mustCommit = false;
       while (stopped.getCount() > 0 && !brokers.isLost() && !isTopicNew && !pace.isResting()) {
-        if (workers.awaitPlace(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
+        if (workers.awaitSlot(mustCommit ? ACKNOWLEDGE : BUSY) && stopped.getCount() > 0) {
           for (ConsumerRecord<String, byte[]> record : clock.poll(() -> consumer.poll(FETCH))) {
             handle(consumer, record);
           }

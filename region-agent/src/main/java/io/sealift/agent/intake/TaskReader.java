@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.util.Optional;
@@ -60,7 +60,7 @@ final class TaskReader {
   }
 
   /** The part that the tasks of all releases have. */
-  private record AnyTask(TaskHead head) {}
+  private record StableTaskFields(TaskHeader head) {}
 
   private TaskMessage decode(byte[] value) throws MessageFormatException {
     try {
@@ -68,7 +68,7 @@ final class TaskReader {
     } catch (MessageFormatException e) {
       String needs = String.valueOf(e.newer().orElseThrow(() -> e).getMessage());
       return new TaskMessage.UnknownTask(
-          JsonMessageCodec.outline(value, AnyTask.class).head(), needs);
+          JsonMessageCodec.outline(value, StableTaskFields.class).head(), needs);
     }
   }
 }

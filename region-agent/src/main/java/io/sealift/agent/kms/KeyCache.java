@@ -30,7 +30,7 @@ public final class KeyCache<N> implements AutoCloseable {
 
   /** Returns a new copy of a data key. */
   @FunctionalInterface
-  public interface Source<E extends FailureException> {
+  public interface KeyLoader<E extends FailureException> {
     DataKey get() throws E;
   }
 
@@ -61,10 +61,11 @@ public final class KeyCache<N> implements AutoCloseable {
 
   /**
    * Returns a key from the cache, or else from the source. If another thread is getting the same
-   * key, waits up to five seconds for it, because each use of the source is audited. 
- * @throws E if the source fails; the failure is not cached
- */
-  public <E extends FailureException> DataKey get(N name, Source<E> source) throws E {
+   * key, waits up to five seconds for it, because each use of the source is audited.
+   *
+   * @throws E if the source fails; the failure is not cached
+   */
+  public <E extends FailureException> DataKey get(N name, KeyLoader<E> source) throws E {
     CompletableFuture<DataKey> own = new CompletableFuture<>();
     @Nullable CompletableFuture<DataKey> other = keys.asMap().putIfAbsent(name, own);
     if (other != null) {
@@ -85,10 +86,12 @@ public final class KeyCache<N> implements AutoCloseable {
     }
   }
 
-  /** Returns a key from the source. The cached key is wiped first. 
- * @throws E if the source fails; the old key is then no longer cached
- */
-  public <E extends FailureException> DataKey renew(N name, Source<E> source) throws E {
+  /**
+   * Returns a key from the source. The cached key is wiped first.
+   *
+   * @throws E if the source fails; the old key is then no longer cached
+   */
+  public <E extends FailureException> DataKey renew(N name, KeyLoader<E> source) throws E {
     keys.synchronous().invalidate(name);
     DataKey key = source.get();
     keys.put(name, CompletableFuture.completedFuture(key.copy().orElseThrow()));

@@ -19,7 +19,7 @@ import java.util.List;
  */
 public interface KeyCatalog {
   /** Returns a view of this catalogue that writes the given context into its audit records. */
-  KeyCatalog on(KeyWork work);
+  KeyCatalog on(KeyAuditContext work);
 
   /**
    * Whether this version of the key exists and is enabled now. False if that is not known. Must be
@@ -30,13 +30,18 @@ public interface KeyCatalog {
   /**
    * Creates a customer key or changes its state, and returns its new description. Creating a key
    * that already exists for the same account changes nothing. Repeating a task changes nothing
-   * either, however late it comes. 
- * @throws KmsException with {@code KEY_NOT_FOUND}, {@code KEY_FOREIGN} or {@code KEY_PENDING_DELETION} if the key does not allow the change, {@code QUOTA_EXCEEDED} if the key ring is full, or {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be used now
- */
+   * either, however late it comes.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND}, {@code KEY_FOREIGN} or {@code
+   *     KEY_PENDING_DELETION} if the key does not allow the change, {@code QUOTA_EXCEEDED} if the
+   *     key ring is full, or {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be used now
+   */
   KeyDescription change(TaskMessage.ChangeKey task) throws KmsException;
 
-  /** Describes all keys, in the order of their ids. 
- * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the key ring cannot be read
- */
+  /**
+   * Describes all keys, in the order of their ids.
+   *
+   * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the key ring cannot be read
+   */
   List<KeyDescription> list() throws KmsException;
 }

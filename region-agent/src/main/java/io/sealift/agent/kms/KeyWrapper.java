@@ -21,28 +21,38 @@ import io.sealift.protocol.message.WrappedKey;
  */
 public interface KeyWrapper {
   /** Returns a view of this wrapper that writes the given context into its audit records. */
-  KeyWrapper on(KeyWork work);
+  KeyWrapper on(KeyAuditContext work);
 
   /** Returns the same wrapper without a cache: each call asks the key service and is recorded. */
   default KeyWrapper uncached() {
     return this;
   }
 
-  /** Creates a data key and wraps it. The caller must close the pair. 
- * @throws KmsException with {@code KEY_NOT_FOUND}, {@code KEY_FOREIGN}, {@code KEY_DISABLED} or {@code KEY_PENDING_DELETION} if the caller cannot use the key, or {@code KEY_SERVICE_UNAVAILABLE} if a retry may help
- */
+  /**
+   * Creates a data key and wraps it. The caller must close the pair.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND}, {@code KEY_FOREIGN}, {@code KEY_DISABLED} or
+   *     {@code KEY_PENDING_DELETION} if the caller cannot use the key, or {@code
+   *     KEY_SERVICE_UNAVAILABLE} if a retry may help
+   */
   DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
       throws KmsException;
 
-  /** Unwraps a data key. The caller must close it. 
- * @throws KmsException with {@code KEY_NOT_FOUND} if the key, its version or the context does not match, {@code KEY_DISABLED}, {@code KEY_PENDING_DELETION}, or {@code KEY_SERVICE_UNAVAILABLE} if a retry may help
- */
+  /**
+   * Unwraps a data key. The caller must close it.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND} if the key, its version or the context does not
+   *     match, {@code KEY_DISABLED}, {@code KEY_PENDING_DELETION}, or {@code
+   *     KEY_SERVICE_UNAVAILABLE} if a retry may help
+   */
   DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException;
 
   /**
-   * Checks that the external master key, if any, still opens this wrapped key. Holders of a data key call it before
-   * each read. Cheap, and not recorded. 
- * @throws KmsException with {@code KEY_NOT_FOUND} if it does not, or {@code KEY_SERVICE_UNAVAILABLE} in an outage of Vault
- */
+   * Checks that the external master key, if any, still opens this wrapped key. Holders of a data
+   * key call it before each read. Cheap, and not recorded.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND} if it does not, or {@code
+   *     KEY_SERVICE_UNAVAILABLE} in an outage of Vault
+   */
   default void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {}
 }

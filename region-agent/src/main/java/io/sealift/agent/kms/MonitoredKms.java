@@ -11,10 +11,10 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.operations.audit.AuditEntry;
+import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.UsedKey;
 import io.sealift.operations.audit.AuditEntry.What;
-import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.TaskMessage;
@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A decorator that retries, measures and audits the calls of another key service. As safe for threads as that key
- * service.
+ * A decorator that retries, measures and audits the calls of another key service. As safe for
+ * threads as that key service.
  *
  * <p>A call is retried if the key service does not answer, but not if it refuses, or in an outage
  * of another service. Each use and each change of a key has one audit record, written before the
@@ -60,14 +60,14 @@ public final class MonitoredKms implements Kms {
   private final Kms kms;
   private final RegionId region;
   private final AuditTrail trail;
-  private final KeyWork work;
+  private final KeyAuditContext work;
 
   private final MeterRegistry meters;
-  private final Pause pause;
+  private final Sleeper pause;
 
   /** Waits between two calls. An interrupt ends the wait early. */
   @FunctionalInterface
-  public interface Pause {
+  public interface Sleeper {
     void await(Duration duration) throws InterruptedException;
   }
 
@@ -80,8 +80,8 @@ public final class MonitoredKms implements Kms {
    * until {@link #on} sets it.
    */
   public MonitoredKms(
-      Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Pause pause) {
-    this(kms, region, trail, KeyWork.of("unknown", Optional.empty()), meters, pause);
+      Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Sleeper pause) {
+    this(kms, region, trail, KeyAuditContext.of("unknown", Optional.empty()), meters, pause);
     // Register each timer at zero, or monitoring would miss its first increase.
     for (String operation : List.of("generate", "unwrap", "change", "list")) {
       OUTCOMES.forEach(
@@ -91,7 +91,12 @@ public final class MonitoredKms implements Kms {
   }
 
   private MonitoredKms(
-      Kms kms, RegionId region, AuditTrail trail, KeyWork work, MeterRegistry meters, Pause pause) {
+      Kms kms,
+      RegionId region,
+      AuditTrail trail,
+      KeyAuditContext work,
+      MeterRegistry meters,
+      Sleeper pause) {
     this.kms = kms;
     this.region = region;
     this.trail = trail;
@@ -101,12 +106,13 @@ public final class MonitoredKms implements Kms {
   }
 
   @Override
-  public Kms on(KeyWork other) {
+  public Kms on(KeyAuditContext other) {
     return new MonitoredKms(kms, region, trail, other, meters, pause);
   }
 
   /** The parts of an audit record that are known before the call. */
-  private record Use(String action, String keyId, Optional<AccountId> account, String resource) {}
+  private record KeyUsage(
+      String action, String keyId, Optional<AccountId> account, String resource) {}
 
   @Override
   public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
@@ -118,15 +124,15 @@ public final class MonitoredKms implements Kms {
         pair -> pair.wrapped().keyId());
   }
 
-  private static Use use(
+  private static KeyUsage use(
       String action, KeyReference key, AccountId caller, EncryptionContext context) {
-    return new Use(action, key.toString(), Optional.of(caller), context.resource());
+    return new KeyUsage(action, key.toString(), Optional.of(caller), context.resource());
   }
 
   @Override
   public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
     return recorded(
-        new Use("unwrap", wrapped.keyId().value(), work.account(), context.resource()),
+        new KeyUsage("unwrap", wrapped.keyId().value(), work.account(), context.resource()),
         "unwrap",
         () -> kms.unwrap(wrapped, context),
         opened -> wrapped.keyId());
@@ -136,7 +142,7 @@ public final class MonitoredKms implements Kms {
   public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
     String action = task.action().name().toLowerCase(Locale.ROOT).replace('_', '-');
     return recorded(
-        new Use(action, task.keyId().value(), Optional.of(task.account()), ""),
+        new KeyUsage(action, task.keyId().value(), Optional.of(task.account()), ""),
         "change",
         () -> kms.change(task),
         KeyDescription::keyId);
@@ -157,7 +163,7 @@ public final class MonitoredKms implements Kms {
     return repeated("list", kms::list);
   }
 
-  private <T> T recorded(Use use, String operation, Call<T> call, Function<T, KeyId> usedKey)
+  private <T> T recorded(KeyUsage use, String operation, Call<T> call, Function<T, KeyId> usedKey)
       throws KmsException {
     try {
       T answer = repeated(operation, call);
@@ -207,8 +213,8 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Waits between half and all of the delay. This jitter ensures that agents do not retry all at once. Returns
-   * false if the wait was interrupted. The call then fails with its last error.
+   * Waits between half and all of the delay. This jitter ensures that agents do not retry all at
+   * once. Returns false if the wait was interrupted. The call then fails with its last error.
    */
   private boolean waited(long delayMillis) {
     try {
@@ -222,10 +228,10 @@ public final class MonitoredKms implements Kms {
     }
   }
 
-  private void record(Use use, String keyId, Outcome outcome, Optional<String> code) {
+  private void record(KeyUsage use, String keyId, Outcome outcome, Optional<String> code) {
     trail.record(
         new AuditEntry(
-            Who.of(use.account().map(AccountId::value)),
+            Actor.of(use.account().map(AccountId::value)),
             new What(
                 "key:" + use.action(),
                 Optional.of(work.purpose()),

@@ -6,7 +6,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbe;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Probes the regions that this one fetches from: a new agent at once, and a link that copies use
- * every 30 seconds. Other links are probed rarely, because a probe costs both sides traffic. Only the first agent of
- * a region does this, and tries at most three agents of each other region. So more agents cause no
- * more probes. Probes run in a thread pool, because an unreachable port takes seconds.
+ * every 30 seconds. Other links are probed rarely, because a probe costs both sides traffic. Only
+ * the first agent of a region does this, and tries at most three agents of each other region. So
+ * more agents cause no more probes. Probes run in a thread pool, because an unreachable port takes
+ * seconds.
  */
 public final class LinkProbes implements AutoCloseable {
   private static final Duration CHECK = Duration.ofSeconds(2);
@@ -48,7 +49,7 @@ public final class LinkProbes implements AutoCloseable {
   private final Function<RegionId, Optional<Long>> rates;
   private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
   private final Set<RegionId> running = ConcurrentHashMap.newKeySet();
-  private final Schedule timer = new Schedule("link-probes");
+  private final BackgroundScheduler timer = new BackgroundScheduler("link-probes");
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           THREADS,
@@ -93,7 +94,10 @@ public final class LinkProbes implements AutoCloseable {
         });
   }
 
-  /** Whether the last probe found a fault at the block port. The next probe must then be thorough, because a cheap one could miss that fault. */
+  /**
+   * Whether the last probe found a fault at the block port. The next probe must then be thorough,
+   * because a cheap one could miss that fault.
+   */
   private boolean hasBadBlockPort(AgentRegistered agent) {
     return Optional.ofNullable(results.get(agent.region()))
         .map(Result::probe)
@@ -104,7 +108,7 @@ public final class LinkProbes implements AutoCloseable {
   /** Starts the probes that are due. Returns a report if there is something new. */
   Optional<AgentMessage.LinksProbed> check(
       Function<AgentRegistered, LinkProbe> probe, Executor executor, boolean isResting) {
-    if (!sources.isFirst(own)) {
+    if (!sources.hasLowestId(own)) {
       results.clear();
       return Optional.empty();
     }
@@ -128,7 +132,7 @@ public final class LinkProbes implements AutoCloseable {
     List<Object> before = reported;
     reported = List.of(links, sources.clock().millis() / LinkProbe.INTERVAL.toMillis());
     var report = new AgentMessage.LinksProbed(own.agentId(), own.region(), links);
-return reported.equals(before) ? Optional.empty() : Optional.of(report);
+    return reported.equals(before) ? Optional.empty() : Optional.of(report);
   }
 
   private boolean isDue(@Nullable Result last, List<AgentRegistered> agents, boolean isResting) {

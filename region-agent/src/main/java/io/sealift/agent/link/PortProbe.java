@@ -1,17 +1,17 @@
 package io.sealift.agent.link;
 
 import io.sealift.agent.transfer.BlockClient;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
-import io.sealift.net.dial.HiddenFaults;
-import io.sealift.net.dial.PathCheck;
-import io.sealift.net.dial.PathFault;
+import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.net.dial.NetworkPathProbe;
+import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.LinkProbe;
-import io.sealift.protocol.message.Quotation;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +25,8 @@ public final class PortProbe {
   private PortProbe() {}
 
   /**
-   * Probes the agent's control port and block port, with a timeout of five seconds for each response.
+   * Probes the agent's control port and block port, with a timeout of five seconds for each
+   * response.
    *
    * @param isThorough also sends large packets, which doubles the traffic
    */
@@ -38,41 +39,46 @@ public final class PortProbe {
           agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
     }
     // The report names only the first address, by which users and LinkProbes know the agent.
-    try (Dialed block = blockPort.open(TIMEOUT)) {
-      Optional<PathFault> fault =
+    try (DialedConnection block = blockPort.open(TIMEOUT)) {
+      Optional<NetworkPathFault> fault =
           isThorough
-              ? HiddenFaults.of(blockPort, PortKind.BLOCK, Optional.empty())
+              ? PathFaultDetector.of(blockPort, PortKind.BLOCK, Optional.empty())
               : Optional.empty();
       return result(agent, agent.blockEndpoint(), fault, block.roundTripNanos());
     } catch (IOException e) {
-      return result(agent, agent.blockEndpoint(), Optional.of(PathCheck.unconnected(e)), 0);
+      return result(agent, agent.blockEndpoint(), Optional.of(NetworkPathProbe.unconnected(e)), 0);
     }
   }
 
-  private static PathFault controlFault(AgentRegistered agent, IOException e, boolean isThorough) {
+  private static NetworkPathFault controlFault(
+      AgentRegistered agent, IOException e, boolean isThorough) {
     // Only the exception's message shows whether the connection was accepted before it failed.
     boolean wasAccepted =
         e instanceof SSLException || String.valueOf(e.getMessage()).matches("Read.*|.*reset.*");
     if (!wasAccepted) {
-      return PathCheck.unconnected(e);
+      return NetworkPathProbe.unconnected(e);
     }
     // Sites often reuse private addresses, so this error is common. When idle, skip the diagnosis.
     if (!isThorough && e instanceof SSLException) {
-      return PathFault.otherMachine("it lacks the agent's certificate");
+      return NetworkPathFault.otherMachine("it lacks the agent's certificate");
     }
-    var trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
-    return new PathCheck(agent.controlEndpoint(), PortKind.CONTROL, Optional.of(trust))
+    var trust = LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    return new NetworkPathProbe(agent.controlEndpoint(), PortKind.CONTROL, Optional.of(trust))
         .fault()
-        .orElse(new PathFault(PathFault.Cause.SILENT, "no answer"));
+        .orElse(new NetworkPathFault(NetworkPathFault.Cause.SILENT, "no answer"));
   }
 
   private static LinkProbe result(
-      AgentRegistered agent, Endpoint tried, Optional<PathFault> fault, long roundTripNanos) {
+      AgentRegistered agent,
+      Endpoint tried,
+      Optional<NetworkPathFault> fault,
+      long roundTripNanos) {
     return new LinkProbe(
         agent.region(),
         agent.certificateSha256(),
         tried,
-        fault.map(found -> new Quotation(found.isHidden() ? found.toString() : found.finding())),
+        fault.map(
+            found -> new UntrustedText(found.isHidden() ? found.toString() : found.finding())),
         fault.isPresent() ? 0 : TimeUnit.NANOSECONDS.toMicros(roundTripNanos),
         Optional.empty());
   }

@@ -1,20 +1,20 @@
 package io.sealift.agent.patch;
 
 import io.micrometer.core.instrument.Counter;
-import io.sealift.agent.store.SpareFiles;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.agent.store.TransferCache;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
-import io.sealift.blocks.patch.OlderPages;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.PageTable;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.DeltaBaseIndex;
+import io.sealift.blocks.patch.FingerprintTable;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -39,24 +39,27 @@ final class PatchJob {
   private static final Logger LOGGER = LoggerFactory.getLogger(PatchJob.class);
 
   /**
-   * How long an idle job keeps its index. A patch that does not fit into the transfer cache is made on demand, as sites request its segments.
+   * How long an idle job keeps its index. A patch that does not fit into the transfer cache is made
+   * on demand, as sites request its segments.
    */
   private static final Duration IDLE = Duration.ofMinutes(10);
 
   /** What all jobs of an agent share. */
-  record Tools(SpareFiles spare, UnitPool pool, IndexMemory memory, Counter madeSegments) {}
+  record Dependencies(
+      TransferCache spare, PatchBufferPool pool, IndexMemoryBudget memory, Counter madeSegments) {}
 
-  private final PatchOrder order;
-  private final Tools tools;
+  private final PatchInputs order;
+  private final Dependencies tools;
   private final PatchQueue queue = new PatchQueue();
-  private final Set<Worker> workers = ConcurrentHashMap.newKeySet();
+  private final Set<WorkerStopSignal> workers = ConcurrentHashMap.newKeySet();
   private volatile Runnable freeMemory = () -> {};
   private volatile boolean isGivenUp;
 
   /**
-   * The stop signal of one worker thread. It also records the thread's activity, so that {@link #watch} detects a hang.
+   * The stop signal of one worker thread. It also records the thread's activity, so that {@link
+   * #watch} detects a hang.
    */
-  private final class Worker implements StopSignal {
+  private final class WorkerStopSignal implements StopSignal {
     private final AtomicInteger silentSeconds = new AtomicInteger();
 
     @Override
@@ -75,7 +78,7 @@ final class PatchJob {
     void run(StopSignal stop) throws FailureException;
   }
 
-  PatchJob(PatchOrder order, Tools tools) {
+  PatchJob(PatchInputs order, Dependencies tools) {
     this.order = order;
     this.tools = tools;
   }
@@ -95,7 +98,7 @@ final class PatchJob {
    * blocks.
    */
   void watch(Duration limit) {
-    for (Worker worker : workers) {
+    for (WorkerStopSignal worker : workers) {
       if (worker.silentSeconds.incrementAndGet() == limit.toSeconds()) {
         isGivenUp = true;
         fail(
@@ -109,7 +112,7 @@ final class PatchJob {
   // Catches everything: a bug must fail the sites' requests, or they would wait forever.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void work(Work work) {
-    Worker worker = new Worker();
+    WorkerStopSignal worker = new WorkerStopSignal();
     workers.add(worker);
     try {
       work.run(worker);
@@ -135,40 +138,43 @@ final class PatchJob {
   private void indexAndMake(StopSignal stop) throws FailureException {
     DiskHashes newer = order.snapshots().hashes(order.newer());
     if (order.surveyed().isPresent()) {
-      PageTable table = order.surveyed().get().table().orElseThrow();
+      FingerprintTable table = order.surveyed().get().table().orElseThrow();
       freeMemory = tools.memory().take(table.dataBytes(), stop);
       makeAll(newer.dataBlocks(), table, stop);
       return;
     }
     DiskHashes older = order.snapshots().hashes(order.held().orElseThrow());
     freeMemory = tools.memory().take(older.dataBytes(), stop);
-    try (PageTable table = newTable(older)) {
-      Queue<Blocks> unread = new ConcurrentLinkedQueue<>(older.dataBlocks());
+    try (FingerprintTable table = newTable(older)) {
+      Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(older.dataBlocks());
       onAllProcessors(own -> read(unread, table, newer.geometry(), own), stop);
       makeAll(newer.changedSince(older), table, stop);
     }
   }
 
-  private PageTable newTable(DiskHashes older) throws FailureException {
+  private FingerprintTable newTable(DiskHashes older) throws FailureException {
     try {
-      if (!tools.spare().makeRoom(PageTable.bytesFor(older.dataBytes()))) {
+      if (!tools.spare().makeRoom(FingerprintTable.bytesFor(older.dataBytes()))) {
         throw new IOException("the disk is too full");
       }
-      return new PageTable(
-          older.geometry(), Pages.of(order.secret()), Reuse.ANY_BYTES, tools.spare().directory());
+      return new FingerprintTable(
+          older.geometry(),
+          PageHasher.of(order.secret()),
+          ReuseGranularity.ANY_BYTES,
+          tools.spare().directory());
     } catch (IOException e) {
-      throw PatchOrder.notStored(e);
+      throw PatchInputs.notStored(e);
     }
   }
 
   private void read(
-      Queue<Blocks> unread, PageTable table, SnapshotGeometry geometry, StopSignal stop)
+      Queue<BlockSet> unread, FingerprintTable table, SnapshotGeometry geometry, StopSignal stop)
       throws FailureException {
-    try (OlderVersion older = order.openOlder(geometry)) {
-      for (Blocks next = unread.poll(); next != null; next = unread.poll()) {
-        Blocks blocks = next;
+    try (DeltaBase older = order.openOlder(geometry)) {
+      for (BlockSet next = unread.poll(); next != null; next = unread.poll()) {
+        BlockSet blocks = next;
         // The pool also limits the processors that all patches take from other work.
-        tools.pool().to(stop).lend(unused -> table.add(blocks, older, stop));
+        tools.pool().lenderFor(stop).lend(unused -> table.add(blocks, older, stop));
       }
       if (!older.isPresent()) {
         throw new FailureException(FailureCode.UNSUPPORTED, "the older version cannot be read");
@@ -176,15 +182,15 @@ final class PatchJob {
     }
   }
 
-  private void makeAll(List<Blocks> changed, PageTable table, StopSignal stop)
+  private void makeAll(List<BlockSet> changed, FingerprintTable table, StopSignal stop)
       throws FailureException {
-    OlderPages pages = new OlderPages(table, tools.memory().maxBytes(), stop);
-    queue.addAll(changed.stream().map(Blocks::segment).toList());
-    long segmentBytes = changed.stream().mapToLong(Blocks::bytes).max().orElse(0);
+    DeltaBaseIndex pages = new DeltaBaseIndex(table, tools.memory().maxBytes(), stop);
+    queue.addAll(changed.stream().map(BlockSet::segment).toList());
+    long segmentBytes = changed.stream().mapToLong(BlockSet::bytes).max().orElse(0);
     onAllProcessors(own -> makeNext(pages, segmentBytes, own), stop);
   }
 
-  private void makeNext(OlderPages pages, long segmentBytes, StopSignal stop)
+  private void makeNext(DeltaBaseIndex pages, long segmentBytes, StopSignal stop)
       throws FailureException {
     long busyAt = System.nanoTime();
     // Segments that no site waits for must not displace those that sites have not fetched yet.
@@ -203,14 +209,17 @@ final class PatchJob {
         try {
           queue.pause();
         } catch (InterruptedException e) {
-          throw Interrupts.agentStopping(e);
+          throw InterruptibleWaits.agentStopping(e);
         }
       }
     }
   }
 
-  /** Makes one segment's patch file, unless it exists. Returns the failure if only this segment is damaged. */
-  private Optional<FailureException> make(int segment, OlderPages pages, StopSignal stop)
+  /**
+   * Makes one segment's patch file, unless it exists. Returns the failure if only this segment is
+   * damaged.
+   */
+  private Optional<FailureException> make(int segment, DeltaBaseIndex pages, StopSignal stop)
       throws FailureException {
     try {
       if (!Files.exists(tools.spare().patch(order.newer(), segment, order.older()))) {
@@ -226,14 +235,17 @@ final class PatchJob {
     }
   }
 
-  /** Runs the work in parallel. Waits for all threads even after a failure, because they use the page table. */
+  /**
+   * Runs the work in parallel. Waits for all threads even after a failure, because they use the
+   * page table.
+   */
   private void onAllProcessors(Work work, StopSignal stop) throws FailureException {
     CountDownLatch ended = new CountDownLatch(tools.pool().count());
     for (int number = 1; number <= tools.pool().count(); number++) {
       start(Thread.currentThread().getName() + "-" + number, () -> work(work), ended::countDown);
     }
     // This thread only waits. After a failure, the others end at their next check.
-    Interrupts.await(
+    InterruptibleWaits.await(
         millis -> ended.await(millis, TimeUnit.MILLISECONDS),
         () -> workers.stream().filter(stop::equals).forEach(own -> own.silentSeconds.set(0)));
     stop.check();

@@ -2,8 +2,8 @@ package io.sealift.agent.patch;
 
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
-import io.sealift.agent.store.SpareFiles;
-import io.sealift.blocks.patch.Unit;
+import io.sealift.agent.store.TransferCache;
+import io.sealift.blocks.patch.PatchWindow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,7 +25,10 @@ public final class PatchWriter implements AutoCloseable {
   private final FileChannel file;
   private final PatchKey key;
 
-  /** The blocks that were written. A patch window must not be sealed twice, because its first block number is its nonce. */
+  /**
+   * The blocks that were written. A patch window must not be sealed twice, because its first block
+   * number is its nonce.
+   */
   private final BitSet written = new BitSet();
 
   /**
@@ -34,7 +37,8 @@ public final class PatchWriter implements AutoCloseable {
    * @param maxBytes the most that it will hold
    * @throws IOException also if it does not fit into the transfer cache
    */
-  public PatchWriter(SpareFiles spare, Path path, PatchKey.Source keys, int segment, long maxBytes)
+  public PatchWriter(
+      TransferCache spare, Path path, PatchKey.KeyMaterial keys, int segment, long maxBytes)
       throws IOException {
     if (!spare.makeRoom(maxBytes)) {
       throw new IOException("the disk is too full");
@@ -42,11 +46,12 @@ public final class PatchWriter implements AutoCloseable {
     this.path = path;
     this.draft = spare.draftOf(path);
     this.file = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    this.key = keys.draw(segment);
+    this.key = keys.generate(segment);
   }
 
   /** Seals a patch window and writes it at its location, unless it was written before. */
-  public synchronized void write(PatchHead.Place place, Unit unit) throws IOException {
+  public synchronized void write(PatchHead.WindowLocation place, PatchWindow unit)
+      throws IOException {
     if (!written.intersects(unit.blocks().toBitSet())) {
       written.or(unit.blocks().toBitSet());
       write(key.seal(unit), place.range().first());
@@ -77,7 +82,7 @@ public final class PatchWriter implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     key.close();
-    SpareFiles.delete(draft);
+    TransferCache.delete(draft);
     file.close();
   }
 }

@@ -1,49 +1,59 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.LinkConnections;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.agent.attempt.LinkConnectionScaler;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.BitSet;
 
 /**
- * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a high-latency link, further threads get parts of the segment at the same time, because each lost packet
- * slows a connection down.
+ * Divides the missing blocks of a segment among connections. The attempt's own thread has one. On a
+ * high-latency link, further threads get parts of the segment at the same time, because each lost
+ * packet slows a connection down.
  */
 final class ParallelPull {
-  /** The size of a part on a high-latency link: small enough to keep all connections busy until the end of a segment. */
+  /**
+   * The size of a part on a high-latency link: small enough to keep all connections busy until the
+   * end of a segment.
+   */
   private static final int LONG_LINK_BYTES = 1 << 20;
 
-  /** A strategy for fetching blocks: whole, or as the windows of a patch. Safe for use by many threads. */
-  interface Parts {
+  /**
+   * A strategy for fetching blocks: whole, or as the windows of a patch. Safe for use by many
+   * threads.
+   */
+  interface FetchStrategy {
     /** The blocks that this strategy must still try. */
-    Blocks open();
+    BlockSet open();
 
-    /** Returns a prefix of the blocks that costs about {@code maxBytes} of traffic, with at least one block. */
-    Blocks first(Blocks blocks, long maxBytes);
+    /**
+     * Returns a prefix of the blocks that costs about {@code maxBytes} of traffic, with at least
+     * one block.
+     */
+    BlockSet first(BlockSet blocks, long maxBytes);
 
     /** Returns a fetcher that uses this connection. */
-    Getter over(SegmentPull pull);
+    PartFetcher over(SegmentPull pull);
   }
 
   /** Gets blocks that only this thread has taken. */
   @FunctionalInterface
-  interface Getter {
-    void get(Blocks part) throws FailureException;
+  interface PartFetcher {
+    void get(BlockSet part) throws FailureException;
   }
 
   private final AttemptContext context;
   private final SegmentPull pull;
-  private final Parts parts;
-  private final LinkConnections link;
+  private final FetchStrategy parts;
+  private final LinkConnectionScaler link;
   private final PullThreads threads;
 
   /** The missing blocks that a thread is pulling. */
   private final BitSet taken = new BitSet();
 
-  private ParallelPull(AttemptContext context, SegmentPull pull, Parts parts) {
+  private ParallelPull(AttemptContext context, SegmentPull pull, FetchStrategy parts) {
     this.context = context;
     this.pull = pull;
     this.parts = parts;
@@ -52,7 +62,8 @@ final class ParallelPull {
   }
 
   /** Fetches parts until the strategy has no block left to try. */
-  static void run(AttemptContext context, SegmentPull pull, Parts parts) throws FailureException {
+  static void run(AttemptContext context, SegmentPull pull, FetchStrategy parts)
+      throws FailureException {
     if (!parts.open().isEmpty()) {
       new ParallelPull(context, pull, parts).run();
     }
@@ -60,8 +71,8 @@ final class ParallelPull {
 
   private void run() throws FailureException {
     try (threads) {
-      Getter own = parts.over(pull);
-      for (Blocks part = awaitPart(); !part.isEmpty(); part = awaitPart()) {
+      PartFetcher own = parts.over(pull);
+      for (BlockSet part = awaitPart(); !part.isEmpty(); part = awaitPart()) {
         get(part, own);
       }
     }
@@ -71,9 +82,9 @@ final class ParallelPull {
    * Takes the next blocks for the attempt's own thread. While other threads pull the last ones,
    * waits, because a failed thread gives its blocks back. Empty if no block is left.
    */
-  private synchronized Blocks awaitPart() throws FailureException {
+  private synchronized BlockSet awaitPart() throws FailureException {
     try {
-      Blocks part = takePart(ownPartBytes());
+      BlockSet part = takePart(ownPartBytes());
       while (part.isEmpty() && !parts.open().isEmpty()) {
         context.check();
         wait(StopSignal.CHECK_MILLIS);
@@ -81,13 +92,13 @@ final class ParallelPull {
       }
       return part;
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     }
   }
 
   /** Takes the next blocks that no thread has taken. */
-  private synchronized Blocks takePart(long maxBytes) {
-    Blocks part = parts.first(parts.open().without(taken), maxBytes);
+  private synchronized BlockSet takePart(long maxBytes) {
+    BlockSet part = parts.first(parts.open().without(taken), maxBytes);
     taken.or(part.toBitSet());
     if (part.isEmpty()) {
       threads.isServed();
@@ -95,17 +106,20 @@ final class ParallelPull {
     return part;
   }
 
-  private synchronized void giveBack(Blocks part) {
+  private synchronized void giveBack(BlockSet part) {
     taken.andNot(part.toBitSet());
     notifyAll();
   }
 
   /** The largest part for the attempt's own thread. */
   private long ownPartBytes() {
-    return link.isLong() ? furtherPartBytes() : pull.rate().region().requestBytes();
+    return link.hasHighLatency() ? furtherPartBytes() : pull.rate().region().requestBytes();
   }
 
-  /** The largest part for an additional thread. A rate-limited copy gets small parts, so that it keeps its rate and adapts quickly to a new limit. */
+  /**
+   * The largest part for an additional thread. A rate-limited copy gets small parts, so that it
+   * keeps its rate and adapts quickly to a new limit.
+   */
   private long furtherPartBytes() {
     return Math.min(
         Math.min(LONG_LINK_BYTES, pull.rate().region().requestBytes()),
@@ -115,8 +129,8 @@ final class ParallelPull {
   /** Starts as many threads as the link needs and as there are parts to pull. */
   private synchronized void startThreads() {
     long maxBytes = furtherPartBytes();
-    for (Blocks part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {
-      Blocks first = part;
+    for (BlockSet part = takePart(maxBytes); !part.isEmpty(); part = takePart(maxBytes)) {
+      BlockSet first = part;
       if (!threads.start(stop -> getParts(first, stop))) {
         giveBack(part);
         return;
@@ -124,16 +138,16 @@ final class ParallelPull {
     }
   }
 
-  private void getParts(Blocks first, StopSignal stop) throws FailureException {
+  private void getParts(BlockSet first, StopSignal stop) throws FailureException {
     try (SegmentPull another = pull.another(stop)) {
-      Getter getter = parts.over(another);
-      for (Blocks part = first; !part.isEmpty(); part = takePart(furtherPartBytes())) {
+      PartFetcher getter = parts.over(another);
+      for (BlockSet part = first; !part.isEmpty(); part = takePart(furtherPartBytes())) {
         get(part, getter);
       }
     }
   }
 
-  private void get(Blocks part, Getter getter) throws FailureException {
+  private void get(BlockSet part, PartFetcher getter) throws FailureException {
     try {
       startThreads();
       getter.get(part);

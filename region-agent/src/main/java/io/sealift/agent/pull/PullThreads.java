@@ -1,7 +1,7 @@
 package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.LinkConnections;
+import io.sealift.agent.attempt.LinkConnectionScaler;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -14,14 +14,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Threads that pull parts of one segment beside the attempt's own thread. Each has its own
- * connection, because one is not enough for a high-latency link. They only save time: the attempt pulls
- * what a failed thread leaves. Safe for use by many threads.
+ * connection, because one is not enough for a high-latency link. They only save time: the attempt
+ * pulls what a failed thread leaves. Safe for use by many threads.
  */
 final class PullThreads implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PullThreads.class);
 
   /** After this number of failures, no more threads are started. */
-  private static final int MAX_FAILURES = LinkConnections.MAX;
+  private static final int MAX_FAILURES = LinkConnectionScaler.MAX;
 
   /** Pulls until nothing is left. */
   @FunctionalInterface
@@ -29,14 +29,14 @@ final class PullThreads implements AutoCloseable {
     void run(StopSignal stop) throws FailureException;
   }
 
-  private final LinkConnections link;
+  private final LinkConnectionScaler link;
   private final AttemptContext context;
   private final List<CompletableFuture<Void>> threads = new ArrayList<>();
   private int failures;
   private boolean ended;
 
   /** Starts without threads, and counts the attempt's own connection until it is closed. */
-  PullThreads(LinkConnections link, AttemptContext context) {
+  PullThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
     this.context = context;
     link.begin(context.head().jobId(), context.attempt(), System.nanoTime());
@@ -57,7 +57,7 @@ final class PullThreads implements AutoCloseable {
 
   /** Starts no more threads, because each part has one. */
   void isServed() {
-    link.isServed(context.attempt());
+    link.markSaturated(context.attempt());
   }
 
   private void run(Work work) {

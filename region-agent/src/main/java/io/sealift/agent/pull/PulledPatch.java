@@ -5,19 +5,19 @@ import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.PatchHead;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.grant.SourceClient;
-import io.sealift.agent.patch.PassedOnPatch;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.patch.RelayedPatch;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.transfer.BlockPath;
+import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.PatchPendingException;
-import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.SurveyAnswers;
-import io.sealift.blocks.patch.UnitApplier;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.FingerprintResponder;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchApplier;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -25,8 +25,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Interrupts;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -45,7 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class PulledPatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(PulledPatch.class);
 
-  /** The most tries to fetch the head, to fetch the windows, or to complete a fingerprint exchange. */
+  /**
+   * The most tries to fetch the head, to fetch the windows, or to complete a fingerprint exchange.
+   */
   private static final int MAX_TRIES = 3;
 
   /** A patch file at the source, with its key and its decrypted head. */
@@ -56,13 +58,14 @@ public final class PulledPatch implements AutoCloseable {
    *
    * @param reuse what the source may use of it
    */
-  public record Base(OlderSnapshots snapshots, SnapshotId id, OlderVersion version, Reuse reuse) {}
+  public record LocalDeltaBase(
+      DeltaBases snapshots, SnapshotId id, DeltaBase version, ReuseGranularity reuse) {}
 
   private final SourceClient control;
   private final AttemptContext context;
   private final SegmentPull pull;
   private final PulledSegment segment;
-  private final Optional<Base> older;
+  private final Optional<LocalDeltaBase> older;
 
   /** The kinds of patch that the source may have. The best one is first. */
   private final Deque<PatchKind> kinds = new ArrayDeque<>();
@@ -75,55 +78,61 @@ public final class PulledPatch implements AutoCloseable {
       AttemptContext context,
       SegmentPull pull,
       PulledSegment segment,
-      Optional<Base> older) {
+      Optional<LocalDeltaBase> older) {
     this.control = control;
     this.context = context;
     this.pull = pull;
     this.segment = segment;
     this.older = older;
     if (older.isPresent()) {
-if (older.get().reuse() == Reuse.ANY_BYTES) {
-kinds.add(PatchKind.SHARED);
-}
-kinds.add(PatchKind.SURVEYED);
-}
+      if (older.get().reuse() == ReuseGranularity.ANY_BYTES) {
+        kinds.add(PatchKind.SHARED);
+      }
+      kinds.add(PatchKind.SURVEYED);
+    }
   }
 
-  private Base base() {
+  private LocalDeltaBase base() {
     return older.orElseThrow();
   }
 
   /**
    * Waits until the source has made the patch. Returns the segment's hashes, which match the
    * digest. Empty if there is no usable patch.
- * @throws FailureException with a retryable code in an outage of the source, or if the attempt must stop
- */
+   *
+   * @throws FailureException with a retryable code in an outage of the source, or if the attempt
+   *     must stop
+   */
   public Optional<BlockHashes> hashes() throws FailureException {
     return open().map(opened -> opened.head().hashes());
   }
 
   /**
-   * Fetches and applies the patch windows for the receiver's missing blocks. {@code hub} gets the windows that matched their hashes.
- * @throws FailureException in an outage of the source, if the receiver cannot write, or if the attempt must stop
+   * Fetches and applies the patch windows for the receiver's missing blocks. {@code hub} gets the
+   * windows that matched their hashes.
+   *
+   * @throws FailureException in an outage of the source, if the receiver cannot write, or if the
+   *     attempt must stop
    */
-  public void apply(SegmentReceiver receiver, UnitPool pool, PassedOnPatch hub)
+  public void apply(SegmentReceiver receiver, PatchBufferPool pool, RelayedPatch hub)
       throws FailureException {
-    UnitApplier applier = new UnitApplier(base().version(), base().reuse(), context);
+    PatchApplier applier = new PatchApplier(base().version(), base().reuse(), context);
     BitSet tried = new BitSet();
     for (int tries = 1; tries <= MAX_TRIES && open().isPresent(); tries++) {
       File opened = file.orElseThrow();
       if (tries == 1 && kinds.peek() == PatchKind.SHARED) {
         hub.begin(opened.head());
       }
-      PatchUnits.Target target =
+      PatchWindowFetcher.WindowConsumer target =
           (place, unit) -> {
-            boolean hasMatched = receiver.apply(unit, applier, pool.to(context));
+            boolean hasMatched = receiver.apply(unit, applier, pool.lenderFor(context));
             if (hasMatched) {
               hub.add(place, unit);
             }
             return hasMatched;
           };
-      PatchUnits units = new PatchUnits(opened, receiver, target, tried, tries == MAX_TRIES);
+      PatchWindowFetcher units =
+          new PatchWindowFetcher(opened, receiver, target, tried, tries == MAX_TRIES);
       ParallelPull.run(context, pull, units);
       if (!units.isReplaced()) {
         return;
@@ -151,7 +160,10 @@ kinds.add(PatchKind.SURVEYED);
     return file;
   }
 
-  /** Whether to continue without this patch. If the source snapshot itself is at fault, the request for whole blocks reports that. */
+  /**
+   * Whether to continue without this patch. If the source snapshot itself is at fault, the request
+   * for whole blocks reports that.
+   */
   private static boolean meansNoPatch(FailureCode code) {
     return code == FailureCode.NEEDS_UPGRADE
         || (!code.retryable() && code != FailureCode.CANCELLED);
@@ -180,7 +192,7 @@ kinds.add(PatchKind.SURVEYED);
 
   private byte[] awaitHead(String path, byte[] secret) throws FailureException {
     byte[] bytes = new byte[PatchHead.length(pull.wanted().geometry(), pull.segment())];
-    Retries pauses = new Retries(Backoff.POLL);
+    RetryLoop pauses = new RetryLoop(Backoff.POLL);
     for (int surveys = 0; ; ) {
       try {
         pull.askPatchMaker();
@@ -200,24 +212,28 @@ kinds.add(PatchKind.SURVEYED);
     }
   }
 
-  private static void pause(Retries pauses) throws FailureException {
+  private static void pause(RetryLoop pauses) throws FailureException {
     try {
       pauses.pause();
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     }
   }
 
-  /** Sends the fingerprints of the delta base to the source. They use the control port's TLS, not the source's data key, because other regions have that key too. */
+  /**
+   * Sends the fingerprints of the delta base to the source. They use the control port's TLS, not
+   * the source's data key, because other regions have that key too.
+   */
   private void answerSurvey(byte[] secret) throws FailureException {
-    SurveyAnswers answers =
-        new SurveyAnswers(base().version(), Pages.of(secret), base().reuse(), context);
+    FingerprintResponder answers =
+        new FingerprintResponder(base().version(), PageHasher.of(secret), base().reuse(), context);
     Lock turn = pull.link().survey();
-    Interrupts.lock(turn, context);
+    InterruptibleWaits.lock(turn, context);
     try {
-      Optional<byte[]> question = send(SurveyReply.to(new byte[0], new byte[0], secret));
+      Optional<byte[]> question = send(FingerprintReply.to(new byte[0], new byte[0], secret));
       while (question.isPresent()) {
-        question = send(SurveyReply.to(question.get(), answers.answer(question.get()), secret));
+        question =
+            send(FingerprintReply.to(question.get(), answers.respond(question.get()), secret));
       }
     } catch (MessageFormatException e) {
       throw new FailureException(FailureCode.UNSUPPORTED, String.valueOf(e.getMessage()), e);
@@ -226,13 +242,13 @@ kinds.add(PatchKind.SURVEYED);
     }
   }
 
-  private Optional<byte[]> send(SurveyReply reply) throws FailureException {
-    SegmentPull.Wanted wanted = pull.wanted();
+  private Optional<byte[]> send(FingerprintReply reply) throws FailureException {
+    SegmentPull.SegmentRequest wanted = pull.wanted();
     pull.rate().read(reply.answer().length);
     Optional<byte[]> question =
         pull.ask(
             agent ->
-                control.survey(
+                control.exchangeFingerprints(
                     agent,
                     wanted.source().snapshotId(),
                     wanted.ticket(),

@@ -1,6 +1,6 @@
 package io.sealift.agent.pull;
 
-import io.sealift.agent.attempt.BlockBuffers;
+import io.sealift.agent.attempt.BlockBufferPool;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.PatchKey;
@@ -23,7 +23,7 @@ public final class PulledSegment implements AutoCloseable {
   private final DataKey dataKey;
   private final SealContext content;
   private final DiskHashes disk;
-  private final BlockBuffers.Loan buffers;
+  private final BlockBufferPool.Lease buffers;
   private final StageTimer timer;
   private @Nullable SegmentOpener opener;
 
@@ -37,7 +37,7 @@ public final class PulledSegment implements AutoCloseable {
       DataKey dataKey,
       SealContext content,
       DiskHashes disk,
-      BlockBuffers.Loan buffers,
+      BlockBufferPool.Lease buffers,
       StageTimer timer) {
     this.dataKey = dataKey;
     this.content = content;
@@ -47,9 +47,12 @@ public final class PulledSegment implements AutoCloseable {
   }
 
   /**
-   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull. 
- * @throws FailureException with {@code DIGEST_MISMATCH} if the hashes differ, {@code SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code SOURCE_UNREACHABLE}
- */
+   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the hashes differ, {@code
+   *     SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code
+   *     SOURCE_UNREACHABLE}
+   */
   public synchronized SegmentHead head(SegmentPull pull) throws FailureException {
     if (opener == null) {
       SegmentOpener fetched = new SegmentOpener(dataKey, content, pull.segment(), pull.head());
@@ -70,11 +73,11 @@ public final class PulledSegment implements AutoCloseable {
     disk.require(hashes);
   }
 
-  PatchKey.Source patchKeys(byte[] olderSecret) {
-    return new PatchKey.Source(dataKey, content, olderSecret);
+  PatchKey.KeyMaterial patchKeys(byte[] olderSecret) {
+    return new PatchKey.KeyMaterial(dataKey, content, olderSecret);
   }
 
-  BlockBuffers.Loan buffers() {
+  BlockBufferPool.Lease buffers() {
     return buffers;
   }
 

@@ -18,7 +18,7 @@ import io.sealift.model.StopSignal;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -40,25 +40,25 @@ public final class SegmentPull implements AutoCloseable {
   private static final int MAX_BREAKS = 2;
 
   /** The segment to pull, and the transfer mode that the user chose. */
-  public record Wanted(
+  public record SegmentRequest(
       SourceSnapshot source,
       SnapshotGeometry geometry,
       SegmentReceipt receipt,
       String ticket,
-      Transfer transfer) {
+      TransferMode transfer) {
     String name() {
       return "segment %d of snapshot %s in region %s"
           .formatted(receipt.segment(), source.snapshotId(), source.region());
     }
   }
 
-  private final Sources sources;
+  private final SourceRegionClients sources;
   private final AttemptContext context;
-  private final Wanted wanted;
+  private final SegmentRequest wanted;
   private final StageTimer timer;
   private final StopSignal stop;
   private final AtomicLong receivedBytes;
-  private final PullRate rate;
+  private final PullRateLimiter rate;
   private String path = "";
   private List<ByteRange> needed;
   private @Nullable SegmentBody body;
@@ -66,19 +66,26 @@ public final class SegmentPull implements AutoCloseable {
   private long lastReadNanos;
   private boolean needsAll;
 
-  /** Selects the source agent. All parts come from the same agent, which reads the segment from its bucket only once. */
+  /**
+   * Selects the source agent. All parts come from the same agent, which reads the segment from its
+   * bucket only once.
+   */
   private long order = ThreadLocalRandom.current().nextLong();
 
   private long receivedAtNanos = System.nanoTime();
 
-  public SegmentPull(Sources sources, AttemptContext context, Wanted wanted, StageTimer timer) {
+  public SegmentPull(
+      SourceRegionClients sources,
+      AttemptContext context,
+      SegmentRequest wanted,
+      StageTimer timer) {
     this(sources, context, wanted, timer, context, new AtomicLong());
   }
 
   private SegmentPull(
-      Sources sources,
+      SourceRegionClients sources,
       AttemptContext context,
-      Wanted wanted,
+      SegmentRequest wanted,
       StageTimer timer,
       StopSignal stop,
       AtomicLong receivedBytes) {
@@ -87,7 +94,7 @@ public final class SegmentPull implements AutoCloseable {
     this.wanted = wanted;
     this.timer = timer;
     this.stop = stop;
-    this.rate = new PullRate(context, wanted.source().region(), timer, stop);
+    this.rate = new PullRateLimiter(context, wanted.source().region(), timer, stop);
     this.receivedBytes = receivedBytes;
     this.needed = List.of();
   }
@@ -100,7 +107,7 @@ public final class SegmentPull implements AutoCloseable {
     return another;
   }
 
-  Links.Link link() {
+  InboundLinks.Link link() {
     return sources.links().from(wanted.source().region());
   }
 
@@ -109,20 +116,23 @@ public final class SegmentPull implements AutoCloseable {
   }
 
   /** Whether a patch is faster than whole blocks, according to the measurements so far. */
-  LinkSpeed.Way way() {
-    return speed().way(wanted.transfer(), rate.bytesPerSecond());
+  LinkSpeed.SendMode way() {
+    return speed().sendMode(wanted.transfer(), rate.bytesPerSecond());
   }
 
   /** Whether a patch is wanted without a further measurement. */
   public boolean prefersPatch() {
-    return way() == LinkSpeed.Way.PATCH;
+    return way() == LinkSpeed.SendMode.PATCH;
   }
 
-  Wanted wanted() {
+  SegmentRequest wanted() {
     return wanted;
   }
 
-  /** Switches to the agent that all sites ask for this snapshot's patches, so that only one makes them. */
+  /**
+   * Switches to the agent that all sites ask for this snapshot's patches, so that only one makes
+   * them.
+   */
   void askPatchMaker() {
     disconnect();
     order = wanted.source().snapshotId().value().hashCode();
@@ -142,7 +152,7 @@ public final class SegmentPull implements AutoCloseable {
     needed = ranges;
   }
 
-  PullRate rate() {
+  PullRateLimiter rate() {
     return rate;
   }
 
@@ -177,14 +187,17 @@ public final class SegmentPull implements AutoCloseable {
     return wanted.receipt().segment();
   }
 
-  /** Declares that no block can be reused locally. One request may then get the head and all blocks. */
+  /**
+   * Declares that no block can be reused locally. One request may then get the head and all blocks.
+   */
   public void expectAllBlocks() {
     needsAll = true;
   }
 
   /** Returns the segment's head, checked against its hash in the source's manifest. */
   byte[] head() throws FailureException {
-    boolean isOneRequest = needsAll && !rate.region().isLimited() && !link().connections().isLong();
+    boolean isOneRequest =
+        needsAll && !rate.region().isLimited() && !link().connections().hasHighLatency();
 
     byte[] bytes = new byte[headLength()];
     need(
@@ -214,7 +227,7 @@ public final class SegmentPull implements AutoCloseable {
   }
 
   /** Reads a block's ciphertext into the buffer, and lets the caller open and check it. */
-  void block(SegmentHead head, int block, ByteBuffer target, Opener opener)
+  void block(SegmentHead head, int block, ByteBuffer target, BlockDecryptor opener)
       throws FailureException {
     for (int fetch = 0; fetch < MAX_FETCHES; fetch++) {
       readAt(head.offset(block), target.rewind());
@@ -234,7 +247,7 @@ public final class SegmentPull implements AutoCloseable {
   }
 
   <T> T ask(SourceAgents.Call<T> call) throws FailureException {
-    return sources.agents().first(wanted.source().region(), order, stop, call);
+    return sources.agents().callAny(wanted.source().region(), order, stop, call);
   }
 
   private void chooseAgentAgain() {
@@ -244,7 +257,7 @@ public final class SegmentPull implements AutoCloseable {
 
   /** Opens the block that has arrived. */
   @FunctionalInterface
-  interface Opener {
+  interface BlockDecryptor {
     void open() throws FailureException;
   }
 
@@ -259,8 +272,8 @@ public final class SegmentPull implements AutoCloseable {
    */
   private FailureException damaged(String part, int block) {
     String what = part + " of " + wanted.name();
-    BlockClient.Pull check =
-        new BlockClient.Pull(
+    BlockClient.RangeRequest check =
+        new BlockClient.RangeRequest(
             BlockPath.ofCheck(wanted.source().snapshotId(), segment(), block),
             List.of(new ByteRange(0, 1)),
             wanted.ticket());
@@ -328,7 +341,8 @@ public final class SegmentPull implements AutoCloseable {
       return current;
     }
     disconnect();
-    BlockClient.Pull pull = new BlockClient.Pull(path, neededFrom(offset), wanted.ticket());
+    BlockClient.RangeRequest pull =
+        new BlockClient.RangeRequest(path, neededFrom(offset), wanted.ticket());
     SegmentBody opened =
         ask(
             agent -> {
@@ -344,7 +358,7 @@ public final class SegmentPull implements AutoCloseable {
     return needed.stream()
         .filter(range -> range.end() > offset)
         .map(range -> new ByteRange(Math.max(offset, range.first()), range.end()))
-        .limit(BlockClient.Pull.MAX_RANGES)
+        .limit(BlockClient.RangeRequest.MAX_RANGES)
         .toList();
   }
 

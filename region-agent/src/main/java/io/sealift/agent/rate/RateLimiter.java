@@ -2,7 +2,7 @@ package io.sealift.agent.rate;
 
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -54,9 +54,11 @@ public final class RateLimiter {
 
   /**
    * Waits until earlier bytes no longer exceed the rate, then counts these bytes. Returns whether
-   * it waited. 
- * @throws FailureException if {@code stop} ends the wait, or with {@code AGENT_STOPPING} after an interrupt
- */
+   * it waited.
+   *
+   * @throws FailureException if {@code stop} ends the wait, or with {@code AGENT_STOPPING} after an
+   *     interrupt
+   */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
     lock.lock();
     try {
@@ -88,7 +90,7 @@ public final class RateLimiter {
       long left = rateChanged.awaitNanos(nanos);
       assert left <= nanos;
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     }
   }
 

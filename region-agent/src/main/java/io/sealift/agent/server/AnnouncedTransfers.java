@@ -4,9 +4,9 @@ import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.model.AccountId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.net.server.FairPlaces;
+import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.message.SegmentTransfer;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Duration;
 import java.util.Iterator;
@@ -33,12 +33,12 @@ final class AnnouncedTransfers {
    * @param transfer how the blocks cross
    */
   @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
-  record Announced(
+  record AnnouncedTransfer(
       String request,
       TransferTicket.OfUser ticket,
       StopSignal stop,
       byte[] key,
-      Transfer transfer,
+      TransferMode transfer,
       TraceParent trace) {
     // Omits the key, which must not be logged.
     @Override
@@ -47,21 +47,21 @@ final class AnnouncedTransfers {
     }
   }
 
-  private record Entry(Announced transfer, long endNanos) {}
+  private record Entry(AnnouncedTransfer transfer, long endNanos) {}
 
   private final LongSupplier nanoTime;
 
   // Oldest first.
   private final Map<String, Entry> waiting = new LinkedHashMap<>();
-  private final FairPlaces<AccountId> places = new FairPlaces<>(MAX_WAITING);
+  private final FairShareLimiter<AccountId> places = new FairShareLimiter<>(MAX_WAITING);
 
   AnnouncedTransfers(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
   }
 
-  synchronized void add(String id, Announced transfer) throws HttpRefusalException {
+  synchronized void add(String id, AnnouncedTransfer transfer) throws HttpRefusalException {
     dropLate();
-    if (!places.take(transfer.ticket().account())) {
+    if (!places.tryAcquire(transfer.ticket().account())) {
       throw new HttpRefusalException(503, "too many transfers at once");
     }
     waiting.put(
@@ -73,11 +73,11 @@ final class AnnouncedTransfers {
    *
    * @param authorization the header {@code Authorization}
    */
-  synchronized Optional<Announced> start(String authorization, String request) {
+  synchronized Optional<AnnouncedTransfer> start(String authorization, String request) {
     dropLate();
-    Optional<Announced> found =
+    Optional<AnnouncedTransfer> found =
         Optional.ofNullable(waiting.remove(authorization)).map(Entry::transfer);
-    found.ifPresent(transfer -> places.free(transfer.ticket().account()));
+    found.ifPresent(transfer -> places.release(transfer.ticket().account()));
     return found.filter(transfer -> transfer.request().equals(request));
   }
 
@@ -88,7 +88,7 @@ final class AnnouncedTransfers {
       if (entry.endNanos() - nanoTime.getAsLong() > 0) {
         return;
       }
-      places.free(entry.transfer().ticket().account());
+      places.release(entry.transfer().ticket().account());
       oldest.remove();
     }
   }

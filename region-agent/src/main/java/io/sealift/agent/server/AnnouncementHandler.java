@@ -1,8 +1,8 @@
 package io.sealift.agent.server;
 
-import io.sealift.agent.server.AnnouncedTransfers.Announced;
+import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.IdSource;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
@@ -11,7 +11,7 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.SegmentTransfer;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.cipher.TransferCipher;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpHeaders;
@@ -34,12 +34,12 @@ public final class AnnouncementHandler {
   private static final Pattern SESSION = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
 
   private final ReadSessions sessions = new ReadSessions();
-  private final TicketGate gate;
+  private final TicketAuthorizer gate;
   private final HostHandler hosts;
   private final IdSource ids;
   private final AnnouncedTransfers announced = new AnnouncedTransfers(System::nanoTime);
 
-  public AnnouncementHandler(TicketGate gate, HostHandler hosts, IdSource ids) {
+  public AnnouncementHandler(TicketAuthorizer gate, HostHandler hosts, IdSource ids) {
     this.gate = gate;
     this.hosts = hosts;
     this.ids = ids;
@@ -66,16 +66,17 @@ public final class AnnouncementHandler {
     if (!path.matches()) {
       throw new HttpRefusalException(404, "no such resource");
     }
-    Admitted admitted = admit(request, path.group(1), new SnapshotId(path.group(2)), trace);
+    AuthorizedTransfer admitted =
+        admit(request, path.group(1), new SnapshotId(path.group(2)), trace);
     SegmentTransfer.Start start = read(body);
     String id = ids.next();
-    Announced accepted =
-        new Announced(
+    AnnouncedTransfer accepted =
+        new AnnouncedTransfer(
             request.path(),
             admitted.ticket(),
             admitted.stop(),
             key(start),
-            start.transfer().orElse(Transfer.FULL),
+            start.transfer().orElse(TransferMode.FULL),
             trace);
     if (isSession) {
       sessions.add(id, accepted);
@@ -86,17 +87,19 @@ public final class AnnouncementHandler {
   }
 
   /** An authorized transfer. {@code stop} ends it when the user's permission ends. */
-  record Admitted(TransferTicket.OfUser ticket, StopSignal stop) {}
+  record AuthorizedTransfer(TransferTicket.OfUser ticket, StopSignal stop) {}
 
   /**
    * Checks the request's ticket, or a host's proof in its place.
    *
    * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
    */
-  Admitted admit(HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
+  AuthorizedTransfer admit(
+      HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
     boolean isUpload = kind.equals("uploads");
-    Optional<Admitted> host = isUpload ? Optional.empty() : hosts.admit(request, snapshot, trace);
+    Optional<AuthorizedTransfer> host =
+        isUpload ? Optional.empty() : hosts.admit(request, snapshot, trace);
     if (host.isPresent()) {
       return host.get();
     }
@@ -106,7 +109,7 @@ public final class AnnouncementHandler {
     if (!ticket.snapshotId().equals(snapshot)) {
       throw new HttpRefusalException(401, "ticket is for something else");
     }
-    return new Admitted(
+    return new AuthorizedTransfer(
         ticket,
         kind.equals("reads")
             ? gate.untilExpiry(request, ticket)
@@ -114,7 +117,7 @@ public final class AnnouncementHandler {
   }
 
   /** Starts the transfer that a request at the block port names. Empty if it is not announced. */
-  Optional<Announced> start(HttpServerRequest request) {
+  Optional<AnnouncedTransfer> start(HttpServerRequest request) {
     return announced.start(
         String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)), request.path());
   }

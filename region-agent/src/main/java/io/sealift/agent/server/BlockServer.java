@@ -3,7 +3,7 @@ package io.sealift.agent.server;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.patch.Patches;
+import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.store.StoreException;
@@ -11,14 +11,14 @@ import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.BlockPath;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.PatchPendingException;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.http.ByteRange;
-import io.sealift.net.server.PathAnswer;
+import io.sealift.net.server.PathProbeHandler;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TransferTicket;
@@ -47,7 +47,7 @@ import org.slf4j.event.Level;
  * The block port: sends sealed segment files and patches to agents with a pull ticket, and carries
  * the sealed bytes of users' transfers.
  */
-public final class BlockServer extends HttpPort {
+public final class BlockServer extends AgentHttpServer {
   private static final Logger LOGGER = LoggerFactory.getLogger(BlockServer.class);
 
   private static final int DAMAGED = 422;
@@ -81,9 +81,9 @@ public final class BlockServer extends HttpPort {
    * @param relayBytes the memory for files that {@code sendfile} cannot reach
    */
   public record Content(
-      CommittedSegments segments, PatchFiles patches, Checks checks, long relayBytes) {}
+      CommittedSegments segments, PatchFiles patches, BlockChecker checks, long relayBytes) {}
 
-  /** See {@link Patches#get}. */
+  /** See {@link PatchService#get}. */
   @FunctionalInterface
   public interface PatchFiles {
     CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
@@ -92,15 +92,15 @@ public final class BlockServer extends HttpPort {
 
   /** See {@link CommittedSnapshots#check}. */
   @FunctionalInterface
-  public interface Checks {
+  public interface BlockChecker {
     void check(TransferTicket.Pull ticket, int segment, int block) throws FailureException;
   }
 
   /** The file of a segment, and the part of it that was requested. */
   private record Selection(SnapshotId snapshot, int segment, Path file, ByteRange range) {}
 
-  private final SendWatch sends = new SendWatch();
-  private final TicketGate gate;
+  private final SendfileWatchdog sends = new SendfileWatchdog();
+  private final TicketAuthorizer gate;
   private final Content content;
   private final Predicate<HttpServerRequest> users;
 
@@ -114,7 +114,7 @@ public final class BlockServer extends HttpPort {
    */
   public BlockServer(
       Vertx vertx,
-      TicketGate gate,
+      TicketAuthorizer gate,
       Content content,
       Predicate<HttpServerRequest> users,
       MeterRegistry meters) {
@@ -130,10 +130,10 @@ public final class BlockServer extends HttpPort {
     serve(
         connection -> {
           fileRegions.watch(connection);
-          ShortPath.tune(connection);
+          CongestionControlTuner.tune(connection);
           BodyReader.allowLargeReads(connection);
         },
-        new PathAnswer(PortKind.BLOCK, this::handle));
+        new PathProbeHandler(PortKind.BLOCK, this::handle));
   }
 
   private void handle(HttpServerRequest request) {
@@ -158,11 +158,10 @@ public final class BlockServer extends HttpPort {
     if (isStopping()) {
       throw new HttpRefusalException(503, "agent is stopping");
     }
-    BlockPath path =
-        BlockPath.parse(String.valueOf(request.path())).orElse(null);
-if (path == null || request.query() != null) {
-throw new HttpRefusalException(404, "no such resource");
-}
+    BlockPath path = BlockPath.parse(String.valueOf(request.path())).orElse(null);
+    if (path == null || request.query() != null) {
+      throw new HttpRefusalException(404, "no such resource");
+    }
     if (!request.method().equals(HttpMethod.GET)) {
       throw new HttpRefusalException(405, "only GET is served here");
     }
@@ -172,7 +171,7 @@ throw new HttpRefusalException(404, "no such resource");
       throw new HttpRefusalException(DAMAGED, damage.get());
     }
     ByteRange range =
-        ByteRange.parse(TicketGate.header(request, "Range"))
+        ByteRange.parse(TicketAuthorizer.header(request, "Range"))
             .orElseThrow(() -> new HttpRefusalException(400, "range must be bytes=<first>-<last>"));
     return switch (path.kind()) {
       case SEGMENTS -> unchanged(request, path.snapshot(), path.segment(), range);
@@ -327,9 +326,7 @@ throw new HttpRefusalException(404, "no such resource");
     }
   }
 
-  /**
-   * Maps a store's failure to a status, which tells permanent damage from an outage.
-   */
+  /** Maps a store's failure to a status, which tells permanent damage from an outage. */
   private static HttpRefusalException refused(StoreException problem) {
     return new HttpRefusalException(
         switch (problem.code()) {

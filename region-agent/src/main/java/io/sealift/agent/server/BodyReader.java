@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.runtime.schedule.Interrupts;
+import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
  * the body is empty.
  */
 public final class BodyReader extends ChannelInboundHandlerAdapter implements AutoCloseable {
-  /** The high-water mark: with more queued bytes, the socket is not read. Netty may still finish its read loop, which adds up to 1 MiB. */
+  /**
+   * The high-water mark: with more queued bytes, the socket is not read. Netty may still finish its
+   * read loop, which adds up to 1 MiB.
+   */
   private static final int MAX_WAITING_BYTES = 1 << 20;
 
   /** The most bytes in one read. Each read wakes the reading thread, so few reads are cheaper. */
@@ -45,7 +48,10 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
 
   private static final int MIN_BYTES = 64 << 10;
 
-  /** Smaller parts of the body are copied, because they would keep Netty's whole receive buffer in memory. */
+  /**
+   * Smaller parts of the body are copied, because they would keep Netty's whole receive buffer in
+   * memory.
+   */
   private static final int SMALL_BYTES = MAX_READ_BYTES / 4;
 
   /** An upper bound for the memory overhead of one queued part. */
@@ -155,8 +161,12 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     }
   }
 
-  /** Reads exactly {@code length} bytes of the body into the array.
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends too early or arrives too slowly, or the failure of {@code stop} */
+  /**
+   * Reads exactly {@code length} bytes of the body into the array.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the body ends too early or arrives
+   *     too slowly, or the failure of {@code stop}
+   */
   public void readFully(byte[] target, int length, StopSignal stop) throws FailureException {
     int filled = 0;
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
@@ -205,7 +215,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
     try {
       return waiting.poll(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      throw Interrupts.agentStopping(e);
+      throw InterruptibleWaits.agentStopping(e);
     }
   }
 

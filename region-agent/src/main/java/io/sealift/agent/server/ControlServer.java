@@ -3,16 +3,16 @@ package io.sealift.agent.server;
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.kms.Kms;
-import io.sealift.agent.patch.Patches;
+import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.SurveyReply;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.TraceParent;
 import io.sealift.net.dial.PortKind;
-import io.sealift.net.server.PathAnswer;
+import io.sealift.net.server.PathProbeHandler;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.message.KeyTrial;
+import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.runtime.telemetry.Traces;
@@ -28,11 +28,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The control port: grants, manifests and fingerprint exchanges for agents, announcements of uploads and
- * downloads for users, key trials for coordinators, and {@link HostApi}. Every request needs TLS,
- * and all but the greeting a ticket or a host's proof.
+ * The control port: grants, manifests and fingerprint exchanges for agents, announcements of
+ * uploads and downloads for users, key trials for coordinators, and {@link HostApi}. Every request
+ * needs TLS, and all but the greeting a ticket or a host's proof.
  */
-public final class ControlServer extends HttpPort {
+public final class ControlServer extends AgentHttpServer {
   private static final int MAX_BODY_BYTES = 96 << 10;
 
   private final Handlers handlers;
@@ -45,17 +45,17 @@ public final class ControlServer extends HttpPort {
   public static final class Handlers {
     private final GrantHandler grants;
     private final ManifestHandler manifests;
-    private final SurveyHandler surveys;
+    private final FingerprintReplyHandler surveys;
     private final KeyTrialHandler keyTrials;
     private final HostHandler hosts;
 
     public Handlers(
-        TicketGate gate,
+        TicketAuthorizer gate,
         CommittedSnapshots snapshots,
-        Patches patches,
+        PatchService patches,
         Kms kms,
         HostHandler hosts) {
-      this.surveys = new SurveyHandler(gate, patches);
+      this.surveys = new FingerprintReplyHandler(gate, patches);
       this.hosts = hosts;
       this.grants = new GrantHandler(gate, snapshots);
       this.manifests = new ManifestHandler(gate, snapshots);
@@ -80,18 +80,18 @@ public final class ControlServer extends HttpPort {
             .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()))
             // Users have no certificate. Agents that request a grant need one.
             .setClientAuth(ClientAuth.REQUEST)
-            .setTrustOptions(TrustOptions.wrap(ClientCertificates.any()))
+            .setTrustOptions(TrustOptions.wrap(ClientCertificates.trustAnyAgentKey()))
             .setHandle100ContinueAutomatically(true));
     this.handlers = handlers;
     this.transfers = transfers;
     this.blockPort = blockPort;
     this.certificateSha256 = certificate.sha256();
-    serve(ShortPath::tune, new PathAnswer(PortKind.CONTROL, this::handle));
+    serve(CongestionControlTuner::tune, new PathProbeHandler(PortKind.CONTROL, this::handle));
   }
 
   private void handle(HttpServerRequest request) {
-    Answers answers =
-        new Answers(request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
+    Responses answers =
+        new Responses(request, traces.next(request.headers().getAll(TraceParent.HEADER)), vertx);
     String path = String.valueOf(request.path());
     if (isStopping()) {
       answers.refuse(new HttpRefusalException(503, "agent is stopping"));
@@ -102,9 +102,9 @@ public final class ControlServer extends HttpPort {
       answers.jsonOf(() -> StrictJson.text(handlers.grants.handle(request, answers.trace())));
     } else if (path.startsWith(SourceClient.MANIFESTS) && request.method().equals(HttpMethod.GET)) {
       answers.jsonOf(() -> handlers.manifests.handle(request));
-    } else if (path.startsWith(SurveyReply.PATH) && request.method().equals(HttpMethod.POST)) {
+    } else if (path.startsWith(FingerprintReply.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(request, answers, body -> handlers.surveys.handle(request, body));
-    } else if (path.equals(KeyTrial.PATH) && request.method().equals(HttpMethod.POST)) {
+    } else if (path.equals(KeyTestRequest.PATH) && request.method().equals(HttpMethod.POST)) {
       answerShort(
           request, answers, body -> handlers.keyTrials.handle(request, body, answers.trace()));
 
@@ -127,17 +127,18 @@ public final class ControlServer extends HttpPort {
   }
 
   /** Creates a response from a short request body. An exception becomes an error response. */
-  private interface ShortAnswer {
+  private interface BodyHandler {
     @SuppressWarnings("checkstyle:IllegalThrows")
     String to(byte[] body) throws Exception;
   }
 
-  private static void answerShort(HttpServerRequest request, Answers answers, ShortAnswer answer) {
+  private static void answerShort(
+      HttpServerRequest request, Responses answers, BodyHandler answer) {
     receiveShort(request, answers, body -> answers.jsonOf(() -> answer.to(body)));
   }
 
   private static void receiveShort(
-      HttpServerRequest request, Answers answers, Consumer<byte[]> receiver) {
+      HttpServerRequest request, Responses answers, Consumer<byte[]> receiver) {
     try {
       requireShort(request);
     } catch (HttpRefusalException e) {
@@ -150,7 +151,7 @@ public final class ControlServer extends HttpPort {
 
   /** Refuses a body that is too long, or that has no declared length. */
   private static void requireShort(HttpServerRequest request) throws HttpRefusalException {
-    String length = TicketGate.header(request, "Content-Length");
+    String length = TicketAuthorizer.header(request, "Content-Length");
     if (!length.matches("[0-9]{1,6}") || Integer.parseInt(length) > MAX_BODY_BYTES) {
       throw new HttpRefusalException(413, "the body must have a length of at most 96 KiB");
     }

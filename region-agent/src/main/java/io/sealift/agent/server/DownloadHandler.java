@@ -1,7 +1,7 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptMetrics;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.transfer.HttpRefusalException;
@@ -20,7 +20,7 @@ import java.util.Optional;
 
 /** Sends blocks of a committed snapshot to a user. Safe for use by many threads. */
 public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metrics) {
-  void handle(AnnouncedTransfers.Announced transfer, int segment, SealedChannel channel)
+  void handle(AnnouncedTransfers.AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException {
 
     try (Disk disk = open(transfer.ticket(), transfer.trace())) {
@@ -30,7 +30,8 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
     }
   }
 
-  void read(AnnouncedTransfers.Announced session, ReadRequest request, SealedChannel channel)
+  void read(
+      AnnouncedTransfers.AnnouncedTransfer session, ReadRequest request, SealedChannel channel)
       throws FailureException {
     session.stop().check();
     metrics.readRequests().increment();
@@ -53,14 +54,14 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
   }
 
   private Disk open(TransferTicket.OfUser ticket, TraceParent trace) throws FailureException {
-    return snapshots.on(KeyWork.of(ticket).in(trace)).disk(snapshot(ticket, trace));
+    return snapshots.on(KeyAuditContext.of(ticket).in(trace)).disk(snapshot(ticket, trace));
   }
 
   private OpenedSnapshot snapshot(TransferTicket.OfUser ticket, TraceParent trace)
       throws FailureException {
     DiskDigest digest = ((TransferTicket.Download) ticket).digest();
     return snapshots
-        .on(KeyWork.of(ticket).in(trace))
+        .on(KeyAuditContext.of(ticket).in(trace))
         .openToRead(ticket.snapshotId(), Optional.of(digest));
   }
 

@@ -2,13 +2,13 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.certificate.ClientCertificates;
 import io.sealift.agent.grant.SealedGrant;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.security.ticket.TransferTicket;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Grants a snapshot's data key to an agent that has a ticket for it. The key is sealed for the
  * public key that this agent registered.
  */
-record GrantHandler(TicketGate gate, CommittedSnapshots snapshots) {
+record GrantHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
   private static final Logger LOGGER = LoggerFactory.getLogger(GrantHandler.class);
 
   SealedGrant handle(HttpServerRequest request, TraceParent trace)
@@ -30,7 +30,7 @@ record GrantHandler(TicketGate gate, CommittedSnapshots snapshots) {
     TransferTicket.Grant ticket = gate.require(request, TransferTicket.Grant.class);
     AgentRegistered agent = gate.caller(request, ticket.target());
     requireCertificate(request, agent);
-    KeyWork work = KeyWork.of("grant", Optional.of(ticket.jobId())).in(trace);
+    KeyAuditContext work = KeyAuditContext.of("grant", Optional.of(ticket.jobId())).in(trace);
     try (OpenedSnapshot opened = snapshots.on(work).open(ticket.snapshotId())) {
       byte[] grantKey = Base64.getDecoder().decode(agent.grantPublicKey());
       SealedGrant grant =

@@ -9,28 +9,28 @@ import io.sealift.agent.site.HostAccess;
 import io.sealift.agent.site.HostDiskKeys;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.SignedCall;
+import io.sealift.model.AccessRight;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.operations.audit.AuditEntry;
+import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
-import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditEntryWhatBuilder;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.api.ApiRoute;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.JsonErrorMessages;
 import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.protocol.view.HostKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TransferTicket;
@@ -59,7 +59,10 @@ public final class HostHandler {
   private final AuditTrail audit;
   private final MeterRegistry meters;
 
-  /** The reads that are already audited. A download announces each segment, but should get only one audit record. */
+  /**
+   * The reads that are already audited. A download announces each segment, but should get only one
+   * audit record.
+   */
   private final Cache<List<Object>, Boolean> recordedReads =
       Caffeine.newBuilder().maximumSize(10_000).executor(Runnable::run).build();
 
@@ -94,10 +97,10 @@ public final class HostHandler {
 
   /** Answers a request for which {@link #isPost} is true. */
   Object answer(HttpServerRequest request, byte[] body, TraceParent trace) {
-    Call call = new Call(request, "POST " + request.path(), trace);
+    AuditedRequest call = new AuditedRequest(request, "POST " + request.path(), trace);
     if (matches(HostApi.FIND_IMAGES, request)) {
       // Hosts poll, so only refusals are recorded.
-      return call.run(key -> access.find(key, parse(body, HostApi.ImageChoice.class)));
+      return call.run(key -> access.find(key, parse(body, HostApi.ImageSelector.class)));
     }
     HostApi.DiskPassphrase made =
         call.run(
@@ -111,16 +114,16 @@ public final class HostHandler {
   }
 
   /** Turns a host's proof into a ticket. Empty if the request has no proof. */
-  Optional<AnnouncementHandler.Admitted> admit(
+  Optional<AnnouncementHandler.AuthorizedTransfer> admit(
       HttpServerRequest request, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
-    Call call = new Call(request, READ, trace);
+    AuditedRequest call = new AuditedRequest(request, READ, trace);
     if (call.proof.isEmpty()) {
       return Optional.empty();
     }
     call.resources.add(snapshot.value());
     try {
-      AnnouncementHandler.Admitted admitted = call.run(key -> admitted(key, snapshot));
+      AnnouncementHandler.AuthorizedTransfer admitted = call.run(key -> admitted(key, snapshot));
       if (recordedReads
               .asMap()
               .putIfAbsent(List.of(call.proof.get(), call.address(), snapshot), true)
@@ -134,14 +137,14 @@ public final class HostHandler {
     }
   }
 
-  private AnnouncementHandler.Admitted admitted(HostKey key, SnapshotId snapshot) {
+  private AnnouncementHandler.AuthorizedTransfer admitted(HostAccessKey key, SnapshotId snapshot) {
     TransferTicket.Download ticket =
         new TransferTicket.Download(
             key.account(),
             access.region(),
             snapshot,
             access.requireReadable(key, snapshot),
-            Set.of(Right.accessKey(key.accessKeyId())),
+            Set.of(AccessRight.accessKey(key.accessKeyId())),
             Instant.MAX);
     StopSignal stop =
         () -> {
@@ -154,7 +157,7 @@ public final class HostHandler {
                 e);
           }
         };
-    return new AnnouncementHandler.Admitted(ticket, stop);
+    return new AnnouncementHandler.AuthorizedTransfer(ticket, stop);
   }
 
   private static boolean isTemporary(RefusedException refused) {
@@ -167,21 +170,21 @@ public final class HostHandler {
     } catch (NewerReleaseException e) {
       throw RefusedException.invalid("", "for this request, the site " + e.getMessage());
     } catch (IOException e) {
-      throw RefusedException.invalid("", JsonProblem.explain(e));
+      throw RefusedException.invalid("", JsonErrorMessages.explain(e));
     }
   }
 
   /** One request, and what the audit log learns about it. */
-  private final class Call {
+  private final class AuditedRequest {
 
     private final HttpServerRequest request;
     private final String action;
     private final TraceParent trace;
     private final Optional<HostProof> proof;
     private final List<String> resources = new ArrayList<>();
-    private Optional<HostKey> caller = Optional.empty();
+    private Optional<HostAccessKey> caller = Optional.empty();
 
-    Call(HttpServerRequest request, String action, TraceParent trace) {
+    AuditedRequest(HttpServerRequest request, String action, TraceParent trace) {
       this.request = request;
       this.action = action;
       this.trace = trace;
@@ -193,17 +196,17 @@ public final class HostHandler {
     }
 
     /** Does the work for the authenticated caller, and records a refusal. */
-    <T> T run(Function<HostKey, T> work) {
+    <T> T run(Function<HostAccessKey, T> work) {
       String outcome = "refused";
       try {
-        HostKey key =
+        HostAccessKey key =
             access.authenticate(
                 proof.orElseThrow(
                     () ->
                         new RefusedException(
-                            Reason.UNAUTHENTICATED, "", "the host's proof is missing")));
+                            RefusalReason.UNAUTHENTICATED, "", "the host's proof is missing")));
         caller = Optional.of(key);
-        ConnectionGuard.placeOf(request).authenticated();
+        ConnectionGuard.connectionOf(request).authenticated();
         T result = work.apply(key);
         outcome = "accepted";
         return result;
@@ -223,13 +226,13 @@ public final class HostHandler {
     }
 
     void record(Outcome outcome, Optional<String> code) {
-      Who who =
-          new Who(
+      Actor who =
+          new Actor(
               caller.map(key -> key.account().value()),
               Optional.empty(),
               caller
-                  .map(HostKey::accessKeyId)
-                  .or(() -> proof.map(HostProof::accessKeyId).map(Who::claim)),
+                  .map(HostAccessKey::accessKeyId)
+                  .or(() -> proof.map(HostProof::accessKeyId).map(Actor::claim)),
               address());
       What what =
           AuditEntryWhatBuilder.builder()

@@ -2,21 +2,21 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.message.KeyTrial;
+import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 
 /** Tries keys for a coordinator. Each request needs a ticket. The keys never leave the agent. */
-record KeyTrialHandler(TicketGate gate, KeyWrapper keys) {
+record KeyTrialHandler(TicketAuthorizer gate, KeyWrapper keys) {
   // Real ids are much longer, so no real data key is ever wrapped for this snapshot.
   private static final SnapshotId NO_SNAPSHOT = new SnapshotId("s-0");
 
@@ -24,8 +24,8 @@ record KeyTrialHandler(TicketGate gate, KeyWrapper keys) {
   String handle(HttpServerRequest request, byte[] body, TraceParent trace)
       throws HttpRefusalException, KmsException {
     TransferTicket.TryKey ticket = gate.require(request, TransferTicket.TryKey.class);
-    KeyTrial trial = TicketGate.body(ticket.bodySha256(), body, KeyTrial.class);
-    KeyWrapper mine = keys.on(KeyWork.of("key-check", Optional.empty()).in(trace));
+    KeyTestRequest trial = TicketAuthorizer.body(ticket.bodySha256(), body, KeyTestRequest.class);
+    KeyWrapper mine = keys.on(KeyAuditContext.of("key-check", Optional.empty()).in(trace));
     EncryptionContext context =
         new EncryptionContext(ticket.region(), NO_SNAPSHOT, new SealId("c-0"));
     try (DataKeyPair pair = mine.generateDataKey(trial.key(), trial.account(), context)) {

@@ -24,7 +24,7 @@ public final class ManagementPort implements AutoCloseable {
 
   /** Finds the address to listen on. */
   @FunctionalInterface
-  public interface Address {
+  public interface AddressResolver {
     /**
      * Returns this machine's current address. May wait for the name service.
      *
@@ -34,7 +34,7 @@ public final class ManagementPort implements AutoCloseable {
   }
 
   private final Function<Optional<TlsCertificate>, ManagementServer> servers;
-  private final Address wanted;
+  private final AddressResolver wanted;
   private final Optional<CertificateMonitor> watch;
   private final int port;
   private Optional<TlsCertificate> shown;
@@ -51,7 +51,7 @@ public final class ManagementPort implements AutoCloseable {
    */
   public ManagementPort(
       Function<Optional<TlsCertificate>, ManagementServer> servers,
-      Address wanted,
+      AddressResolver wanted,
       int port,
       Optional<CertificateFiles> certificate,
       InstantSource clock,
@@ -77,7 +77,7 @@ public final class ManagementPort implements AutoCloseable {
     }
   }
 
-  private static InetAddress first(Address wanted) {
+  private static InetAddress first(AddressResolver wanted) {
     try {
       return wanted.find();
     } catch (UnknownHostException e) {
@@ -91,7 +91,7 @@ public final class ManagementPort implements AutoCloseable {
   }
 
   private synchronized void show(TlsCertificate next) {
-    Futures.await(server.show(next), "show a new certificate");
+    Futures.await(server.updateCertificate(next), "show a new certificate");
     shown = Optional.of(next);
   }
 
@@ -99,7 +99,7 @@ public final class ManagementPort implements AutoCloseable {
    * Moves to this machine's current address. A container can get another address when it is
    * reconnected to its network. While it is disconnected, the port stays where it is.
    */
-  public synchronized void follow() {
+  public synchronized void rebindIfMoved() {
     try {
       InetAddress now = wanted.find();
       if (!now.equals(address)) {

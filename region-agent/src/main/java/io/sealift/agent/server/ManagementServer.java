@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** The HTTP server for metrics and health. */
-public final class ManagementServer extends HttpPort {
+public final class ManagementServer extends AgentHttpServer {
   private final Telemetry telemetry;
   private final Supplier<Optional<String>> whyNotReady;
 
@@ -30,7 +30,9 @@ public final class ManagementServer extends HttpPort {
       Telemetry telemetry,
       Supplier<Optional<String>> whyNotReady,
       Optional<TlsCertificate> certificate) {
-    super(vertx, certificate.map(ManagementServer::overTls).orElseGet(HttpPort::serverOptions));
+    super(
+        vertx,
+        certificate.map(ManagementServer::overTls).orElseGet(AgentHttpServer::serverOptions));
     this.telemetry = telemetry;
     this.whyNotReady = whyNotReady;
     serve(connection -> {}, this::handle);
@@ -43,7 +45,7 @@ public final class ManagementServer extends HttpPort {
         .setKeyCertOptions(KeyCertOptions.wrap(shown.keyManagers()));
   }
 
-  public Future<Boolean> show(TlsCertificate certificate) {
+  public Future<Boolean> updateCertificate(TlsCertificate certificate) {
     return server.updateSSLOptions(overTls(certificate).getSslOptions());
   }
 

@@ -4,13 +4,13 @@ import io.sealift.agent.grant.SourceClient;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.agent.transfer.TicketGate;
+import io.sealift.agent.transfer.TicketAuthorizer;
 import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 
 /** Sends a snapshot's manifest to an agent that has a ticket for the snapshot's segments. */
-record ManifestHandler(TicketGate gate, CommittedSnapshots snapshots) {
+record ManifestHandler(TicketAuthorizer gate, CommittedSnapshots snapshots) {
   String handle(HttpServerRequest request) throws HttpRefusalException, StoreException {
     TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
     if (!request.path().equals(SourceClient.MANIFESTS + ticket.snapshotId())) {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.sealift.agent.server.AnnouncedTransfers.Announced;
+import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
 import io.sealift.blocks.transfer.ReadRequest;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -20,11 +20,14 @@ final class ReadSessions {
   private static final int MAX_SESSIONS = 2048;
   private static final Duration IDLE = Duration.ofMinutes(10);
 
-  /** The size of the anti-replay window. Requests on several connections may overtake each other by this many numbers. */
+  /**
+   * The size of the anti-replay window. Requests on several connections may overtake each other by
+   * this many numbers.
+   */
   private static final int WINDOW = 256;
 
   /** {@code used} stores the highest number of a request for each remainder by {@link #WINDOW}. */
-  private record Session(Announced announced, AtomicLongArray used) {}
+  private record Session(AnnouncedTransfer announced, AtomicLongArray used) {}
 
   private final Cache<String, Session> sessions =
       Caffeine.newBuilder()
@@ -33,14 +36,14 @@ final class ReadSessions {
           .executor(Runnable::run)
           .build();
 
-  void add(String id, Announced announced) {
+  void add(String id, AnnouncedTransfer announced) {
     sessions.put(id, new Session(announced, new AtomicLongArray(WINDOW)));
   }
 
   /**
    * Returns the request's session. Empty if it is unknown, or the request is forged or replayed.
    */
-  Optional<Announced> admit(ReadRequest request, String authorization) {
+  Optional<AnnouncedTransfer> admit(ReadRequest request, String authorization) {
     Session session = sessions.getIfPresent(request.sessionId());
     if (session == null
         || !MessageDigest.isEqual(

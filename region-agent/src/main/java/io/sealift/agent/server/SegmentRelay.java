@@ -46,7 +46,8 @@ final class SegmentRelay {
       file.close();
       throw new HttpRefusalException(503, "agent is sending too many other blocks");
     }
-    Answer answer = new Answer(request, file, ByteBuffer.allocate(bytes), range.end());
+    RelayedResponse answer =
+        new RelayedResponse(request, file, ByteBuffer.allocate(bytes), range.end());
     return () -> {
       request.response().putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(range.length()));
       send(answer, range.first());
@@ -54,8 +55,9 @@ final class SegmentRelay {
   }
 
   /**
-   * Returns the buffer size for a range. A single block is sent in one piece, because the client measures the link with it. High-latency links ask for
-   * many short ranges at the same time, so these get small pieces.
+   * Returns the buffer size for a range. A single block is sent in one piece, because the client
+   * measures the link with it. High-latency links ask for many short ranges at the same time, so
+   * these get small pieces.
    */
   private static int pieceBytes(long rangeBytes) {
     return (int)
@@ -64,9 +66,10 @@ final class SegmentRelay {
             : Math.max(MIN_PIECE_BYTES, Math.min(MAX_PIECE_BYTES, rangeBytes / PIECES)));
   }
 
-  private record Answer(HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}
+  private record RelayedResponse(
+      HttpServerRequest request, StoredFile file, ByteBuffer piece, long end) {}
 
-  private void send(Answer answer, long position) {
+  private void send(RelayedResponse answer, long position) {
     int length = (int) Math.min(answer.piece().capacity(), answer.end() - position);
     boolean isLast = position + length == answer.end();
     HttpServerResponse response = answer.request().response();
@@ -74,7 +77,7 @@ final class SegmentRelay {
         .executeBlocking(
             () -> {
               answer.file().read(answer.piece().clear().limit(length), position);
-              return WrappedBytes.written(answer.piece());
+              return ZeroCopyBuffers.written(answer.piece());
             },
             false)
         .compose(bytes -> isLast ? response.end(bytes) : response.write(bytes))
@@ -96,7 +99,7 @@ final class SegmentRelay {
             });
   }
 
-  private void release(Answer answer) {
+  private void release(RelayedResponse answer) {
     memory.release(answer.piece().capacity());
     vertx.executeBlocking(Executors.callable(answer.file()::close), false);
   }

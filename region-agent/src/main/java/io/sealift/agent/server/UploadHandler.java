@@ -9,9 +9,9 @@ import io.sealift.agent.attempt.RunningAttempts;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.attempt.StopPolicy;
 import io.sealift.agent.envelope.SegmentHead;
-import io.sealift.agent.kms.KeyWork;
-import io.sealift.agent.server.AnnouncedTransfers.Announced;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -19,12 +19,12 @@ import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.UnitPool;
-import io.sealift.blocks.transfer.ChannelSource;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.LinkSpeed;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -40,8 +40,8 @@ import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
-import io.sealift.protocol.message.TaskHead;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.signature.Hashes;
 import io.sealift.security.ticket.TransferTicket;
 import java.nio.charset.StandardCharsets;
@@ -58,21 +58,23 @@ public final class UploadHandler {
   private static final int TASK_DIGITS = 24;
 
   private final UnfinishedSnapshots unfinished;
-  private final OlderSnapshots bases;
-  private final UnitPool pool;
+  private final DeltaBases bases;
+  private final PatchBufferPool pool;
 
   /** A mutex that lets one upload at a time use the buffer pool. Its own buffers are never used. */
-  private final UnitPool turns = new UnitPool(0);
+  private final PatchBufferPool turns = new PatchBufferPool(0);
 
-  /** Lets one upload of each account wait for {@link #turns}, so that no account crowds out another. */
-  private final LoadingCache<AccountId, UnitPool> accountTurns =
-      Caffeine.newBuilder().weakValues().build(account -> new UnitPool(0));
+  /**
+   * Lets one upload of each account wait for {@link #turns}, so that no account crowds out another.
+   */
+  private final LoadingCache<AccountId, PatchBufferPool> accountTurns =
+      Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(0));
 
   private final AttemptContext.Dependencies dependencies;
   private final AttemptMetrics metrics;
   private final IdSource ids;
   private final RunningAttempts running;
-  private final UnreportedBytes unreported = new UnreportedBytes();
+  private final UploadQuotaReservations unreported = new UploadQuotaReservations();
 
   /** The measured speed of each import's upload. */
   private final LoadingCache<CopyJobId, LinkSpeed> links =
@@ -82,7 +84,10 @@ public final class UploadHandler {
    * @param attempts the runner of the agent's tasks. Uploads count as its attempts
    */
   public UploadHandler(
-      UnfinishedSnapshots unfinished, OlderSnapshots bases, UnitPool pool, AttemptRunner attempts) {
+      UnfinishedSnapshots unfinished,
+      DeltaBases bases,
+      PatchBufferPool pool,
+      AttemptRunner attempts) {
     this.unfinished = unfinished;
     this.bases = bases;
     this.pool = pool;
@@ -92,14 +97,17 @@ public final class UploadHandler {
     this.running = attempts.running();
   }
 
-  /** Creates the context of an upload. An upload has no task, so each segment gets a stable synthetic task id, and its progress counts only once. */
+  /**
+   * Creates the context of an upload. An upload has no task, so each segment gets a stable
+   * synthetic task id, and its progress counts only once.
+   */
   AttemptContext begin(TransferTicket.Upload ticket, int segment, TraceParent trace) {
     AttemptId attempt = new AttemptId(AttemptId.PREFIX + ids.next());
     String place =
         Hashes.sha256Hex((ticket.snapshotId() + "/" + segment).getBytes(StandardCharsets.US_ASCII));
-    TaskHead job = ticket.head();
-    TaskHead head =
-        new TaskHead(
+    TaskHeader job = ticket.head();
+    TaskHeader head =
+        new TaskHeader(
             new TaskId(TaskId.PREFIX + place.substring(0, TASK_DIGITS)),
             job.dispatch(),
             job.jobId(),
@@ -108,15 +116,16 @@ public final class UploadHandler {
   }
 
   /** Receives the segment. The last message names the attempt that wrote its file. */
-  void handle(AttemptContext context, Announced transfer, int segment, SealedChannel channel)
+  void handle(
+      AttemptContext context, AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException, ReportFailedException {
     TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
     running.started(context, Optional.empty(), () -> {});
     try (UnfinishedSnapshot target = open(ticket, segment, transfer.trace())) {
       requireUnfinished(ticket);
       AtomicLong received = new AtomicLong();
-      ChannelSource source =
-          new ChannelSource(
+      ChannelSegmentSource source =
+          new ChannelSegmentSource(
               channel,
               ticket.geometry(),
               segment,
@@ -139,7 +148,7 @@ public final class UploadHandler {
               receipt,
               received.get(),
               Optional.empty()));
-      unfinished.store().spare().deleteParts(ticket.snapshotId(), segment);
+      unfinished.store().cache().deleteParts(ticket.snapshotId(), segment);
       metrics.imported(receipt, ticket.geometry());
       source.done(receipt.attempt().value().getBytes(StandardCharsets.US_ASCII));
     } finally {
@@ -151,16 +160,16 @@ public final class UploadHandler {
   /** A running upload, after the client has sent the hashes of its blocks. */
   private record Upload(
       AttemptContext context,
-      Announced transfer,
+      AnnouncedTransfer transfer,
       TransferTicket.Upload ticket,
       SealedChannel channel,
-      ChannelSource source,
+      ChannelSegmentSource source,
       AtomicLong received) {}
 
   private SegmentReceipt seal(Upload upload, UnfinishedSnapshot target)
       throws HttpRefusalException, FailureException {
     BlockHashes hashes = upload.source().hashes();
-    Blocks blocks = hashes.blocks();
+    BlockSet blocks = hashes.blocks();
     AttemptId attempt = upload.context().attempt();
     unreported.take(upload.ticket().account(), blocks.bytes(), upload.ticket().roomBytes());
     try (AttemptFile file =
@@ -211,26 +220,26 @@ public final class UploadHandler {
 
   private void receive(Upload upload, UnfinishedSnapshot target, SealingWriter writer)
       throws FailureException {
-    Transfer transfer = upload.transfer().transfer();
+    TransferMode transfer = upload.transfer().transfer();
     TransferTicket.Upload ticket = upload.ticket();
-    Optional<SnapshotId> base = transfer == Transfer.FULL ? Optional.empty() : ticket.base();
-    KeyWork work = KeyWork.of(ticket).in(upload.context().trace());
+    Optional<SnapshotId> base = transfer == TransferMode.FULL ? Optional.empty() : ticket.base();
+    KeyAuditContext work = KeyAuditContext.of(ticket).in(upload.context().trace());
     LinkSpeed link = links.get(ticket.head().jobId());
     UploadProgress progress = new UploadProgress(upload.context(), upload.channel());
-    ChannelSource source = upload.source();
-    try (OlderVersion older = bases.on(work).open(base, ticket.geometry());
+    ChannelSegmentSource source = upload.source();
+    try (DeltaBase older = bases.on(work).open(base, ticket.geometry());
         CheckedBlock buffer = new CheckedBlock(ticket.geometry().blockSizeBytes())) {
       SegmentReceiver receiver =
           new SegmentReceiver(source.hashes(), progress.counting(writer), buffer, progress);
       target.resume(upload.context().attempt(), writer, receiver);
       receiver.take(older);
       if (receiver.wantsPatch(
-          source, link, link.way(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
+          source, link, link.sendMode(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
         // A ticket names only an older version that its holder may read.
         source.patch(
             receiver,
             older,
-            Pages.of(ticket.snapshotId()),
+            PageHasher.of(ticket.snapshotId()),
             progress.lender(accountTurns.get(ticket.account()), turns, pool),
             progress);
       }
@@ -243,6 +252,8 @@ public final class UploadHandler {
     if (segment >= ticket.geometry().segmentCount()) {
       throw new HttpRefusalException(404, "no such segment");
     }
-    return unfinished.on(KeyWork.of(ticket).in(trace)).open(ticket.prepared(), ticket.geometry());
+    return unfinished
+        .on(KeyAuditContext.of(ticket).in(trace))
+        .open(ticket.prepared(), ticket.geometry());
   }
 }

@@ -2,8 +2,8 @@ package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
@@ -43,7 +43,7 @@ final class UploadProgress implements StopSignal {
     return block -> {
       writer.write(block);
       writtenBytes += block.length();
-      context.done(writtenBytes);
+      context.recordProgress(writtenBytes);
       tell();
     };
   }
@@ -52,17 +52,20 @@ final class UploadProgress implements StopSignal {
    * Returns a lender that waits for a turn in its account, then among all uploads, and then in the
    * pool.
    */
-  UnitBuffers.Lender lender(UnitPool accountTurns, UnitPool turns, UnitPool pool) {
+  PatchBuffers.Lender lender(
+      PatchBufferPool accountTurns, PatchBufferPool turns, PatchBufferPool pool) {
     return work -> {
-      accountTurns.to(this).lend(ofAccount -> turns.to(this).lend(ofUploads -> borrow(pool, work)));
+      accountTurns
+          .lenderFor(this)
+          .lend(ofAccount -> turns.lenderFor(this).lend(ofUploads -> borrow(pool, work)));
       tell();
     };
   }
 
-  private void borrow(UnitPool pool, UnitBuffers.Work work) throws FailureException {
+  private void borrow(PatchBufferPool pool, PatchBuffers.Work work) throws FailureException {
     hasBorrowed = true;
     try {
-      pool.to(this).lend(work);
+      pool.lenderFor(this).lend(work);
     } finally {
       hasBorrowed = false;
     }

@@ -1,12 +1,12 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
-import io.sealift.agent.attempt.TransferMemory;
-import io.sealift.agent.server.AnnouncedTransfers.Announced;
+import io.sealift.agent.attempt.TransferMemoryBudget;
+import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
-import io.sealift.model.Right;
+import io.sealift.model.AccessRight;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.net.server.ConnectionGuard;
@@ -38,7 +38,8 @@ public final class UserTransfers implements AutoCloseable {
   private static final Pattern HASHES = Pattern.compile("/v1/downloads/(s-[a-z0-9]{1,32})/hashes");
 
   /**
-   * How long a transfer may be queued before it is refused as busy. Less than the client's read timeout of one minute.
+   * How long a transfer may be queued before it is refused as busy. Less than the client's read
+   * timeout of one minute.
    */
   private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
@@ -48,8 +49,8 @@ public final class UserTransfers implements AutoCloseable {
   private final UploadHandler uploads;
   private final DownloadHandler downloads;
   private final Traces traces = new Traces();
-  private final TransferThreads transfers;
-  private final TransferThreads reads;
+  private final FairTransferExecutor transfers;
+  private final FairTransferExecutor reads;
 
   /** Runs as many transfers at once as the memory allows. */
   public UserTransfers(
@@ -57,17 +58,17 @@ public final class UserTransfers implements AutoCloseable {
       AnnouncementHandler announcements,
       UploadHandler uploads,
       DownloadHandler downloads,
-      TransferMemory memory) {
+      TransferMemoryBudget memory) {
     this.vertx = vertx;
 
     this.announcements = announcements;
     this.uploads = uploads;
     this.downloads = downloads;
-    this.transfers = new TransferThreads(memory.userTransfers());
-    this.reads = new TransferThreads(memory.reads());
+    this.transfers = new FairTransferExecutor(memory.userTransfers());
+    this.reads = new FairTransferExecutor(memory.reads());
   }
 
-  void announce(HttpServerRequest request, byte[] body, Answers answers, Endpoint blockPort) {
+  void announce(HttpServerRequest request, byte[] body, Responses answers, Endpoint blockPort) {
     answers.jsonOf(
         () -> StrictJson.text(announcements.accept(request, body, answers.trace(), blockPort)));
   }
@@ -76,35 +77,39 @@ public final class UserTransfers implements AutoCloseable {
    * Carries the messages of an announced transfer over the block port. Returns false if the request
    * is for something else.
    */
-  public boolean carry(HttpServerRequest request) {
+  public boolean serve(HttpServerRequest request) {
     Optional<ReadRequest> read =
-        request.method().equals(HttpMethod.GET) ? ReadRequest.parse(String.valueOf(request.path()), String.valueOf(request.getHeader(BlockBitmap.HEADER))) : Optional.empty();
+        request.method().equals(HttpMethod.GET)
+            ? ReadRequest.parse(
+                String.valueOf(request.path()),
+                String.valueOf(request.getHeader(BlockBitmap.HEADER)))
+            : Optional.empty();
     if (read.isEmpty() && !AnnouncementHandler.handles(request)) {
       return false;
     }
-    Optional<Announced> found =
+    Optional<AnnouncedTransfer> found =
         read.isEmpty()
             ? announcements.start(request)
             : announcements
                 .sessions()
                 .admit(read.get(), String.valueOf(request.getHeader(HttpHeaders.AUTHORIZATION)));
     if (found.isPresent()) {
-ConnectionGuard.placeOf(request).authenticated();
-}
-    Answers answers =
-        new Answers(request, found.map(Announced::trace).orElseGet(traces::begin), vertx);
+      ConnectionGuard.connectionOf(request).authenticated();
+    }
+    Responses answers =
+        new Responses(request, found.map(AnnouncedTransfer::trace).orElseGet(traces::begin), vertx);
     if (found.isEmpty()) {
       answers.refuse(
           new HttpRefusalException(401, "the transfer is not announced, or has started"));
     } else if (read.isPresent()) {
       read(request, found.get(), read.get(), answers);
     } else {
-      carry(request, found.get(), answers);
+      serve(request, found.get(), answers);
     }
     return true;
   }
 
-  private void carry(HttpServerRequest request, Announced transfer, Answers answers) {
+  private void serve(HttpServerRequest request, AnnouncedTransfer transfer, Responses answers) {
     int segment = Integer.parseInt(request.path().substring(request.path().lastIndexOf('/') + 1));
     Optional<AttemptContext> attempt =
         transfer.ticket() instanceof TransferTicket.Upload ticket
@@ -117,7 +122,7 @@ ConnectionGuard.placeOf(request).authenticated();
             attempt.get().check();
           }
         };
-    RequestWire wire = RequestWire.bothWays(request, stop);
+    HttpBodyTransport wire = HttpBodyTransport.bothWays(request, stop);
     SealedChannel channel = new SealedChannel(wire, TransferCipher.ofAgent(transfer.key()), stop);
     answers.sealWith(channel);
     run(
@@ -139,10 +144,10 @@ ConnectionGuard.placeOf(request).authenticated();
   }
 
   private void read(
-      HttpServerRequest request, Announced session, ReadRequest read, Answers answers) {
+      HttpServerRequest request, AnnouncedTransfer session, ReadRequest read, Responses answers) {
     SealedChannel channel =
         new SealedChannel(
-            RequestWire.answerOnly(request, session.stop()),
+            HttpBodyTransport.answerOnly(request, session.stop()),
             TransferCipher.ofAgent(read.answerKey(session.key())),
             session.stop());
     answers.sealWith(channel);
@@ -161,7 +166,7 @@ ConnectionGuard.placeOf(request).authenticated();
    * Answers a request at the control port for the hashes of a disk's segments. Returns false if the
    * request is for something else.
    */
-  boolean describe(HttpServerRequest request, Answers answers) {
+  boolean describe(HttpServerRequest request, Responses answers) {
     Matcher path = HASHES.matcher(String.valueOf(request.path()));
     if (!request.method().equals(HttpMethod.GET) || !path.matches()) {
       return false;
@@ -191,19 +196,22 @@ ConnectionGuard.placeOf(request).authenticated();
     void run() throws Exception;
   }
 
-  /** Runs work in a transfer slot of the ticket's user. {@code end} runs afterwards, also after a refusal. */
+  /**
+   * Runs work in a transfer slot of the ticket's user. {@code end} runs afterwards, also after a
+   * refusal.
+   */
   // Every exception must end the request. Otherwise the client would wait until its timeout.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private void run(
-      TransferThreads threads,
+      FairTransferExecutor threads,
       TransferTicket.OfUser ticket,
-      Answers answers,
+      Responses answers,
       Work work,
       Runnable end) {
     // Reads are limited per access key: hosts share an account, and one must not starve the rest.
     Object user =
         threads == reads
-            ? ticket.rights().stream().filter(Right::namesAccessKey).toList()
+            ? ticket.rights().stream().filter(AccessRight::namesAccessKey).toList()
             : ticket.account();
     Runnable busy =
         () -> {

@@ -5,14 +5,14 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.view.HostApi.Alone;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi.Greeting;
-import io.sealift.protocol.view.HostApi.ImageChoice;
+import io.sealift.protocol.view.HostApi.ImageSelector;
+import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
-import io.sealift.protocol.view.HostKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.security.ticket.CoordinatorTime;
 import io.sealift.security.ticket.TextSigner;
@@ -33,14 +33,15 @@ import java.util.function.BooleanSupplier;
 public final class HostAccess {
 
   /**
-   * The silence after which the site counts as offline, if Kafka is also unreachable. Silence alone is not enough, because coordinators announce their time only once a minute.
+   * The silence after which the site counts as offline, if Kafka is also unreachable. Silence alone
+   * is not enough, because coordinators announce their time only once a minute.
    */
   private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
   private final RegionId region;
   private final CoordinatorTime time;
   private final InstantSource steady;
-  private final Challenges challenges;
+  private final ChallengeIssuer challenges;
   private final Set<String> usedKeys = ConcurrentHashMap.newKeySet();
 
   private volatile Optional<SiteView> view = Optional.empty();
@@ -55,10 +56,13 @@ public final class HostAccess {
     this.region = region;
     this.time = time;
     this.steady = steady;
-    this.challenges = new Challenges(steady);
+    this.challenges = new ChallengeIssuer(steady);
   }
 
-  /** Sets the test for an unreachable Kafka. While it is true, the site counts as offline after a shorter silence. */
+  /**
+   * Sets the test for an unreachable Kafka. While it is true, the site counts as offline after a
+   * shorter silence.
+   */
   public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
     isCutOff = isKafkaUnreachable;
   }
@@ -71,9 +75,11 @@ public final class HostAccess {
     return region;
   }
 
-/** Returns the agent's signed greeting, with a new challenge for the host.
- * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
- */
+  /**
+   * Returns the agent's signed greeting, with a new challenge for the host.
+   *
+   * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
+   */
   public Greeting greet(String certificateSha256) {
     String signature = Greeting.sign(signer.orElseThrow(this::noView), region, certificateSha256);
     return new Greeting(
@@ -84,16 +90,20 @@ public final class HostAccess {
         Optional.empty());
   }
 
-  /** Returns the access key that has signed the proof. {@link #require} checks its rights. 
- * @throws RefusedException with {@code UNAUTHENTICATED} for an invalid challenge, {@code UNKNOWN_ACCESS_KEY} for an unknown key or a wrong signature, or {@code UNAVAILABLE} without a usable view
- */
-  public HostKey authenticate(HostProof proof) {
+  /**
+   * Returns the access key that has signed the proof. {@link #require} checks its rights.
+   *
+   * @throws RefusedException with {@code UNAUTHENTICATED} for an invalid challenge, {@code
+   *     UNKNOWN_ACCESS_KEY} for an unknown key or a wrong signature, or {@code UNAVAILABLE} without
+   *     a usable view
+   */
+  public HostAccessKey authenticate(HostProof proof) {
     SiteView newest = usableView();
     if (!challenges.isValid(proof.challenge())) {
       throw new RefusedException(
-          Reason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
+          RefusalReason.UNAUTHENTICATED, "", "the challenge has expired, or is from another agent");
     }
-    HostKey key =
+    HostAccessKey key =
         newest
             .accessKey(proof.accessKeyId())
             .filter(found -> proof.isSignedBy(found, region))
@@ -103,18 +113,18 @@ public final class HostAccess {
   }
 
   /** An authenticated key as the newest view has it. */
-  record Rights(SiteView view, HostKey key) {}
+  record Rights(SiteView view, HostAccessKey key) {}
 
-  Rights require(HostKey caller) {
+  Rights require(HostAccessKey caller) {
     SiteView newest = usableView();
-    HostKey key =
+    HostAccessKey key =
         newest
             .accessKey(caller.accessKeyId())
             .filter(found -> found.publicKey().equals(caller.publicKey()))
             .orElseThrow(HostAccess::unknownKey);
     if (key.expiresAt().filter(end -> !time.now().isBefore(end)).isPresent()) {
       throw new RefusedException(
-          Reason.EXPIRED_ACCESS_KEY, "", ReadableTime.utc(key.expiresAt().get()));
+          RefusalReason.EXPIRED_ACCESS_KEY, "", ReadableTime.utc(key.expiresAt().get()));
     }
     newest.head().maxOfflineSeconds().ifPresent(this::requireContact);
     return new Rights(newest, key);
@@ -129,7 +139,7 @@ public final class HostAccess {
   private void requireContact(long maxSeconds) {
     // A restarted site cannot know how long it was off.
     Optional<Duration> silence = time.silence();
-if (silence.isEmpty() || !isCaughtUp) {
+    if (silence.isEmpty() || !isCaughtUp) {
       throw RefusedException.unavailable(
           "",
           "region %s has a --max-offline limit, and has not reached the head office since its agent started"
@@ -143,30 +153,40 @@ if (silence.isEmpty() || !isCaughtUp) {
     }
   }
 
-/** Returns the matching images that the caller may see.
- * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code EXPIRED_ACCESS_KEY}, or {@code UNAVAILABLE} without a usable view or after the offline limit
- */
-  public SiteImages find(HostKey caller, ImageChoice choice) {
+  /**
+   * Returns the matching images that the caller may see.
+   *
+   * @throws RefusedException with {@code UNKNOWN_ACCESS_KEY}, {@code EXPIRED_ACCESS_KEY}, or {@code
+   *     UNAVAILABLE} without a usable view or after the offline limit
+   */
+  public SiteImages find(HostAccessKey caller, ImageSelector choice) {
     Rights now = require(caller);
     return new SiteImages(now.view().find(now.key(), choice), now.key().transfer(), alone());
   }
 
-  /** Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it. 
- * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the image's own refusal, or as {@link #find} does
- */
-  public DiskDigest requireReadable(HostKey caller, SnapshotId snapshot) {
+  /**
+   * Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it.
+   *
+   * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
+   *     image's own refusal, or as {@link #find} does
+   */
+  public DiskDigest requireReadable(HostAccessKey caller, SnapshotId snapshot) {
     Rights now = require(caller);
     return now.view().requireReadable(now.key(), snapshot);
   }
 
-  /** Returns since when the site has had no contact with a coordinator, or empty if it has contact. An agent that has just joined counts as having contact, because the next announcement may take ten seconds. */
-  public Optional<Alone> alone() {
+  /**
+   * Returns since when the site has had no contact with a coordinator, or empty if it has contact.
+   * An agent that has just joined counts as having contact, because the next announcement may take
+   * ten seconds.
+   */
+  public Optional<OfflineStatus> alone() {
     boolean hasContact =
         time.silence()
             .or(() -> joinedAt.map(at -> Duration.between(at, steady.instant())))
             .filter(silence -> silence.compareTo(aloneAfter()) <= 0)
             .isPresent();
-    return hasContact ? Optional.empty() : Optional.of(new Alone(lastHeard()));
+    return hasContact ? Optional.empty() : Optional.of(new OfflineStatus(lastHeard()));
   }
 
   /** Returns how long the site has been without a coordinator, or 0 if it has contact. */
@@ -178,9 +198,12 @@ if (silence.isEmpty() || !isCaughtUp) {
     return time.estimate().heardAt().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** The refusal for an unknown access key. It is also used for a wrong signature, so that a caller cannot learn which access keys exist. */
+  /**
+   * The refusal for an unknown access key. It is also used for a wrong signature, so that a caller
+   * cannot learn which access keys exist.
+   */
   private static RefusedException unknownKey() {
-    return new RefusedException(Reason.UNKNOWN_ACCESS_KEY, "");
+    return new RefusedException(RefusalReason.UNKNOWN_ACCESS_KEY, "");
   }
 
   private SiteView usableView() {
@@ -193,7 +216,10 @@ if (silence.isEmpty() || !isCaughtUp) {
     return view.orElseThrow(this::noView);
   }
 
-  /** Refuses all hosts while {@code why} is present. A view that needs a newer release may withdraw any right, so the previous view must not be used. */
+  /**
+   * Refuses all hosts while {@code why} is present. A view that needs a newer release may withdraw
+   * any right, so the previous view must not be used.
+   */
   void refuseAll(Optional<NewerReleaseException> why) {
     newer = why;
   }

@@ -3,20 +3,20 @@ package io.sealift.agent.site;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.DataKeyPair;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi.DiskKey;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
-import io.sealift.protocol.view.HostKey;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +29,14 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
 
   private static final String SERVICE = "service";
 
-/** Creates a passphrase for a VM's disk, and wraps it with the chosen key.
- * @throws RefusedException with {@code OUT_OF_SCOPE} for an image outside the caller's scope, {@code NO_SUCH_KEY}, {@code KEY_NOT_ENABLED}, {@code KEY_DISABLED} or {@code KEY_PENDING_DELETION} for an unusable key, or {@code UNAVAILABLE} in an outage
- */
-  public DiskPassphrase create(HostKey caller, NewDiskKey wanted, TraceParent trace) {
+  /**
+   * Creates a passphrase for a VM's disk, and wraps it with the chosen key.
+   *
+   * @throws RefusedException with {@code OUT_OF_SCOPE} for an image outside the caller's scope,
+   *     {@code NO_SUCH_KEY}, {@code KEY_NOT_ENABLED}, {@code KEY_DISABLED} or {@code
+   *     KEY_PENDING_DELETION} for an unusable key, or {@code UNAVAILABLE} in an outage
+   */
+  public DiskPassphrase create(HostAccessKey caller, NewDiskKey wanted, TraceParent trace) {
     List<KeyJson> keys = keysFor(caller, wanted.owner(), wanted.name());
     KeyReference key = resolve(keys, caller.account(), wanted.key());
     EncryptionContext context =
@@ -46,9 +50,13 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
     }
   }
 
-  /** Unwraps the passphrase of a VM's disk. This also works after the disk's image was deleted.
- * @throws RefusedException with {@code MALFORMED_CIPHERTEXT} if the wrapped key does not belong to this disk; otherwise as {@link #create} does */
-  public DiskPassphrase unwrap(HostKey caller, DiskKey disk, TraceParent trace) {
+  /**
+   * Unwraps the passphrase of a VM's disk. This also works after the disk's image was deleted.
+   *
+   * @throws RefusedException with {@code MALFORMED_CIPHERTEXT} if the wrapped key does not belong
+   *     to this disk; otherwise as {@link #create} does
+   */
+  public DiskPassphrase unwrap(HostAccessKey caller, DiskKey disk, TraceParent trace) {
     List<KeyJson> keys = keysFor(caller, disk.owner(), disk.name());
     // After a restore of the head office, the ring may have a key that the view lacks.
     Optional<KeyJson> key = byId(keys, disk.wrappedKey().keyId().value());
@@ -62,19 +70,19 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
     try (DataKey plain = kms(caller, trace).unwrap(disk.wrappedKey(), context)) {
       return passphrase(plain, disk, keys);
     } catch (KmsException e) {
-      throw refused(e, new RefusedException(Reason.MALFORMED_CIPHERTEXT, "wrappedKey"));
+      throw refused(e, new RefusedException(RefusalReason.MALFORMED_CIPHERTEXT, "wrappedKey"));
     }
   }
 
   /** Returns the region's keys, if the caller may use disks of this image. */
-  private List<KeyJson> keysFor(HostKey caller, AccountId owner, String name) {
+  private List<KeyJson> keysFor(HostAccessKey caller, AccountId owner, String name) {
     HostAccess.Rights rights = access.require(caller);
     if (!name.matches("[^/]{1,256}")) {
       throw RefusedException.invalid("name", "must be the name of an image");
     }
     if (!rights.key().covers(owner, name)) {
       throw new RefusedException(
-          Reason.OUT_OF_SCOPE, "", "use " + String.join(", ", rights.key().images()));
+          RefusalReason.OUT_OF_SCOPE, "", "use " + String.join(", ", rights.key().images()));
     }
     return rights.view().keys();
   }
@@ -108,17 +116,17 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
                   ? KeyState.PENDING_DELETION
                   : KeyState.DISABLED)
               .words();
-      throw new RefusedException(Reason.KEY_NOT_ENABLED, "key", key.name(), state);
+      throw new RefusedException(RefusalReason.KEY_NOT_ENABLED, "key", key.name(), state);
     }
   }
 
   private static RefusedException noKey(String given) {
-    return new RefusedException(Reason.NO_SUCH_KEY, "key", "there is no key " + given);
+    return new RefusedException(RefusalReason.NO_SUCH_KEY, "key", "there is no key " + given);
   }
 
-  private Kms kms(HostKey caller, TraceParent trace) {
+  private Kms kms(HostAccessKey caller, TraceParent trace) {
     return kms.on(
-        new KeyWork(
+        new KeyAuditContext(
             "vm-disk",
             Optional.of(caller.account()),
             Optional.empty(),
@@ -136,8 +144,8 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
 
   private RefusedException refused(KmsException failure, RefusedException notFound) {
     return switch (failure.code()) {
-      case KEY_DISABLED -> new RefusedException(Reason.KEY_DISABLED, "key");
-      case KEY_PENDING_DELETION -> new RefusedException(Reason.KEY_PENDING_DELETION, "key");
+      case KEY_DISABLED -> new RefusedException(RefusalReason.KEY_DISABLED, "key");
+      case KEY_PENDING_DELETION -> new RefusedException(RefusalReason.KEY_PENDING_DELETION, "key");
       case KEY_NOT_FOUND, KEY_FOREIGN -> notFound;
       default ->
           RefusedException.unavailable(

@@ -3,7 +3,7 @@ package io.sealift.agent.site;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.model.AgentName;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.StoreId;
@@ -13,9 +13,9 @@ import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SignedPosition;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,14 +50,14 @@ public final class HostService implements AutoCloseable {
   private final StateOwner owner;
   private final HostAccess access;
   private final Kms kms;
-  private final KnownKeys known;
+  private final KeyDirectiveTracker known;
   private final Consumer<ViewApplied> reporter;
   private final EncryptionContext context;
-  private final Schedule timer = new Schedule("site-view");
+  private final BackgroundScheduler timer = new BackgroundScheduler("site-view");
   private final ViewListener listener;
   private final AtomicBoolean isDue = new AtomicBoolean(true);
 
-  private Optional<StateFiles> files = Optional.empty();
+  private Optional<SavedViewFiles> files = Optional.empty();
   private Optional<SiteView> saved = Optional.empty();
   private String logged = "";
   private boolean closed;
@@ -67,7 +67,7 @@ public final class HostService implements AutoCloseable {
       StateOwner owner,
       HostAccess access,
       Kms kms,
-      KnownKeys known,
+      KeyDirectiveTracker known,
       Consumer<ViewApplied> reporter) {
     this.owner = owner;
     this.access = access;
@@ -84,7 +84,7 @@ public final class HostService implements AutoCloseable {
    * @return whether the agent now serves hosts
    */
   public boolean resume() throws InterruptedException {
-    for (Retries retries = new Retries(Backoff.KEY_SERVICE); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE); ; retries.pause()) {
       try {
         open();
         break;
@@ -97,13 +97,17 @@ public final class HostService implements AutoCloseable {
     return access.view().isPresent();
   }
 
-  /** Loads the saved view and time, and ignores damaged files. Throws only in an outage of the key service. */
+  /**
+   * Loads the saved view and time, and ignores damaged files. Throws only in an outage of the key
+   * service.
+   */
   private synchronized void open() throws KmsException {
     try {
-      Optional<StateFiles.StateKey> key = StateFiles.readKey(owner.directory());
+      Optional<SavedViewFiles.StateKey> key = SavedViewFiles.readKey(owner.directory());
       if (key.isPresent()) {
         known.assume(Optional.of(key.get().ringId()));
-        StateFiles opened = use(StateFiles.open(owner.directory(), key.get(), kms, context));
+        SavedViewFiles opened =
+            use(SavedViewFiles.open(owner.directory(), key.get(), kms, context));
         // Without the time, the view would accept expired access keys again.
         access.time().resume(opened.readTime());
         saved = opened.readView();
@@ -120,8 +124,8 @@ public final class HostService implements AutoCloseable {
     }
   }
 
-  private StateFiles use(StateFiles opened) {
-    files.ifPresent(StateFiles::close);
+  private SavedViewFiles use(SavedViewFiles opened) {
+    files.ifPresent(SavedViewFiles::close);
     files = Optional.of(opened);
     saved = Optional.empty();
     known.assume(Optional.of(opened.ringId()));
@@ -136,13 +140,16 @@ public final class HostService implements AutoCloseable {
     saveIfDue();
   }
 
-  /** Whether the offline limit refuses all hosts until a coordinator is reached. While this is true, the agent must not report that it is ready: VMs would fail to start. */
+  /**
+   * Whether the offline limit refuses all hosts until a coordinator is reached. While this is true,
+   * the agent must not report that it is ready: VMs would fail to start.
+   */
   public boolean awaitsCoordinator() {
     return access.awaitsCoordinator();
   }
 
   /** Returns the position of the view that the agent serves. Never waits. */
-  public Optional<SignedPosition> seen() {
+  public Optional<SignedPosition> servedPosition() {
     return access.view().map(view -> view.head().state());
   }
 
@@ -171,7 +178,10 @@ public final class HostService implements AutoCloseable {
     }
   }
 
-  /** Saves the view and the time, and returns the report to send, if any. A retry that fails again is not reported. */
+  /**
+   * Saves the view and the time, and returns the report to send, if any. A retry that fails again
+   * is not reported.
+   */
   private synchronized Optional<ViewApplied> save(boolean isReportDue) {
     hasFailed = false;
     try {
@@ -194,9 +204,9 @@ public final class HostService implements AutoCloseable {
       hasFailed = true;
     }
     if (access.hasJoined() && (isReportDue || !hasFailed)) {
-return files.map(this::report);
-}
-return Optional.empty();
+      return files.map(this::report);
+    }
+    return Optional.empty();
   }
 
   private void createIfNeeded() throws KmsException, IOException {
@@ -206,12 +216,12 @@ return Optional.empty();
     }
     Optional<KeyRingId> ring = known.ring().ringId();
     if (ring.isPresent()
-        && !ring.equals(files.filter(StateFiles::exists).map(StateFiles::ringId))) {
-      use(StateFiles.create(owner.directory(), ring.get(), kms, context));
+        && !ring.equals(files.filter(SavedViewFiles::exists).map(SavedViewFiles::ringId))) {
+      use(SavedViewFiles.create(owner.directory(), ring.get(), kms, context));
     }
   }
 
-  private ViewApplied report(StateFiles state) {
+  private ViewApplied report(SavedViewFiles state) {
     AgentPorts ports = owner.ports().get();
     return new ViewApplied(
         owner.name().agentId(),
@@ -244,6 +254,6 @@ return Optional.empty();
     timer.close();
     var unused = save(false);
     closed = true;
-    files.ifPresent(StateFiles::close);
+    files.ifPresent(SavedViewFiles::close);
   }
 }

@@ -1,15 +1,15 @@
 package io.sealift.agent.site;
 
-import io.sealift.agent.site.IndexedPage.Entry;
+import io.sealift.agent.site.IndexedViewPage.Entry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.SignedRevocations;
-import io.sealift.protocol.view.HostApi.ImageChoice;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.ArrayList;
@@ -22,16 +22,16 @@ import java.util.Optional;
 final class SiteView {
 
   private final ViewHead head;
-  private final Map<Integer, IndexedPage> pages;
-  private final Map<String, HostKey> accessKeys = new HashMap<>();
+  private final Map<Integer, IndexedViewPage> pages;
+  private final Map<String, HostAccessKey> accessKeys = new HashMap<>();
   private final List<KeyJson> keys = new ArrayList<>();
   private final List<Entry> images = new ArrayList<>();
   private final Map<SnapshotId, List<Entry>> bySnapshot = new HashMap<>();
 
-  SiteView(ViewHead head, Map<Integer, IndexedPage> pages) {
+  SiteView(ViewHead head, Map<Integer, IndexedViewPage> pages) {
     this.head = head;
     this.pages = Map.copyOf(pages);
-    for (IndexedPage each : pages.values()) {
+    for (IndexedViewPage each : pages.values()) {
       each.page().accessKeys().forEach(key -> accessKeys.put(key.accessKeyId(), key));
       keys.addAll(each.page().keys());
       images.addAll(each.images());
@@ -47,11 +47,11 @@ final class SiteView {
     return head;
   }
 
-  Map<Integer, IndexedPage> pages() {
+  Map<Integer, IndexedViewPage> pages() {
     return pages;
   }
 
-  Optional<HostKey> accessKey(String id) {
+  Optional<HostAccessKey> accessKey(String id) {
     return Optional.ofNullable(accessKeys.get(id));
   }
 
@@ -72,7 +72,7 @@ final class SiteView {
         .toList();
   }
 
-  List<SignedImage> find(HostKey key, ImageChoice choice) {
+  List<SignedImage> find(HostAccessKey key, ImageSelector choice) {
     return images.stream()
         .filter(image -> choice.name().map(image.name()::equals).orElse(true))
         .filter(image -> choice.imageId().map(image.ids()::contains).orElse(true))
@@ -82,8 +82,8 @@ final class SiteView {
   }
 
   /** Returns the digest of a snapshot, if the key may read one of the images that have it. */
-  DiskDigest requireReadable(HostKey key, SnapshotId snapshot) {
-    Refusal refusal = Refusal.of(Reason.NO_SUCH_SNAPSHOT, "", snapshot);
+  DiskDigest requireReadable(HostAccessKey key, SnapshotId snapshot) {
+    Refusal refusal = Refusal.of(RefusalReason.NO_SUCH_SNAPSHOT, "", snapshot);
     for (Entry image : bySnapshot.getOrDefault(snapshot, List.of())) {
       if (image.isVisibleTo(key)) {
         if (image.refusal().isEmpty()) {

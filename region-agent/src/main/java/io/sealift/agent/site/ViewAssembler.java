@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /** Assembles pages and heads into views. Guarded by its owner's lock. */
 final class ViewAssembler {
 
-  private final Map<Integer, IndexedPage> received = new HashMap<>();
+  private final Map<Integer, IndexedViewPage> received = new HashMap<>();
   private Optional<ViewHead> waiting = Optional.empty();
   private Optional<SiteView> view = Optional.empty();
 
@@ -39,7 +39,7 @@ final class ViewAssembler {
           page.number(),
           known(page.number(), page.id())
               .filter(own -> own.page().equals(page))
-              .orElseGet(() -> IndexedPage.of(page)));
+              .orElseGet(() -> IndexedViewPage.of(page)));
     } else if (message instanceof ViewHead head) {
       waiting = Optional.of(head);
     }
@@ -54,7 +54,7 @@ final class ViewAssembler {
   }
 
   private void apply(ViewHead head) {
-    Map<Integer, IndexedPage> pages = new HashMap<>();
+    Map<Integer, IndexedViewPage> pages = new HashMap<>();
     head.pages()
         .forEach((number, id) -> known(number, id).ifPresent(page -> pages.put(number, page)));
     if (pages.size() == head.pages().size()) {
@@ -72,7 +72,7 @@ final class ViewAssembler {
     return view;
   }
 
-  private Optional<IndexedPage> known(int number, String id) {
+  private Optional<IndexedViewPage> known(int number, String id) {
     return Stream.concat(
             Stream.ofNullable(received.get(number)),
             view.map(own -> own.pages().get(number)).stream())

@@ -14,8 +14,8 @@ import java.util.List;
  */
 public record ViewProofReporter(Reporter next, HostAccess access) implements Reporter {
   @Override
-  public void hint(ReportMessage message) {
-    next.hint(message);
+  public void sendBestEffort(ReportMessage message) {
+    next.sendBestEffort(message);
   }
 
   @Override

@@ -5,10 +5,10 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.UnverifiedManifest;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
@@ -33,25 +33,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The committed snapshots of one region's store. Safe for use by many threads. */
-public final class CommittedSnapshots implements NamedFiles {
+public final class CommittedSnapshots implements ReferencedFiles {
   private static final Logger LOGGER = LoggerFactory.getLogger(CommittedSnapshots.class);
   private final RegionId region;
   private final SegmentStore store;
   private final KeyWrapper keys;
-  private final Suspicions suspicions;
+  private final DamageSink suspicions;
   private final ManifestCache manifests;
 
   /** Asks the engine to check a segment of this region's store. Must not block. */
   @FunctionalInterface
-  public interface Suspicions {
+  public interface DamageSink {
     void add(SnapshotId snapshot, int segment);
   }
 
-  /**
-   * {@code keys} must be the region's key service, which unwraps the snapshots' data keys.
-   */
+  /** {@code keys} must be the region's key service, which unwraps the snapshots' data keys. */
   public CommittedSnapshots(
-      RegionId region, SegmentStore store, KeyWrapper keys, Suspicions suspicions) {
+      RegionId region, SegmentStore store, KeyWrapper keys, DamageSink suspicions) {
     this(region, store, keys, suspicions, new ManifestCache());
   }
 
@@ -59,7 +57,7 @@ public final class CommittedSnapshots implements NamedFiles {
       RegionId region,
       SegmentStore store,
       KeyWrapper keys,
-      Suspicions suspicions,
+      DamageSink suspicions,
       ManifestCache manifests) {
     this.suspicions = suspicions;
     this.region = region;
@@ -69,7 +67,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /** Returns a view of the snapshots that audits the use of data keys with this context. */
-  public CommittedSnapshots on(KeyWork work) {
+  public CommittedSnapshots on(KeyAuditContext work) {
     return new CommittedSnapshots(region, store, keys.on(work), suspicions, manifests);
   }
 
@@ -113,7 +111,9 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Opens the file that a committed snapshot's receipt names.
- * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
+   *
+   * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code
+   *     SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
    */
   public StoredFile file(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
     return file(snapshot, receipt, Optional.empty());
@@ -162,9 +162,7 @@ public final class CommittedSnapshots implements NamedFiles {
     }
   }
 
-  /**
-   * Opens a snapshot as a disk. A read that suggests damage triggers a check of its segment.
-   */
+  /** Opens a snapshot as a disk. A read that suggests damage triggers a check of its segment. */
   public StoredDisk disk(SnapshotId snapshot) throws StoreException, KmsException {
     return disk(openToRead(snapshot, Optional.empty()));
   }
@@ -176,14 +174,14 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   /**
-   * Like {@link #openAgain}. If damage may have caused a failure, the snapshot is checked.
+   * Like {@link #openCached}. If damage may have caused a failure, the snapshot is checked.
    *
    * @param digest the bytes that the snapshot must have, if the caller knows them
    */
   public OpenedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
       throws StoreException, KmsException {
     try {
-      OpenedSnapshot opened = openAgain(snapshot);
+      OpenedSnapshot opened = openCached(snapshot);
       return digest.isPresent() ? opened.require(digest.get()) : opened;
     } catch (StoreException | KmsException e) {
       readFailed(snapshot, 0, e);
@@ -232,10 +230,11 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Opens a segment's head and a block for another region.
- * @throws FailureException with {@code SOURCE_CORRUPT} if one of them is damaged
+   *
+   * @throws FailureException with {@code SOURCE_CORRUPT} if one of them is damaged
    */
   public void check(SnapshotId snapshot, int segment, int block) throws FailureException {
-    try (StoredDisk disk = disk(openAgain(snapshot), (number, cause) -> {});
+    try (StoredDisk disk = disk(openCached(snapshot), (number, cause) -> {});
         CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
       if (segment < disk.geometry().segmentCount() && disk.dataBlocks(segment).contains(block)) {
         disk.check(segment, block, buffer);
@@ -254,7 +253,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   @Override
-  public Set<SegmentFileName> in(byte[] manifest) throws StoreException {
+  public Set<SegmentFileName> listedIn(byte[] manifest) throws StoreException {
     try {
       Set<SegmentFileName> files = new HashSet<>();
       for (SegmentReceipt receipt : ManifestCodec.parse(manifest).claims().segments()) {
@@ -269,7 +268,7 @@ public final class CommittedSnapshots implements NamedFiles {
   }
 
   @Override
-  public boolean areCertain(SnapshotId snapshot) {
+  public boolean isManifestVerified(SnapshotId snapshot) {
     try {
       UnverifiedManifest manifest = read(snapshot);
       OpenedSnapshot.of(manifest, keys.uncached()).close();
@@ -286,10 +285,12 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /**
    * Unwraps the snapshot's data key in the key service, and verifies the manifest with it. Uses no
-   * cache. The caller must close the result. 
- * @throws StoreException with {@code SOURCE_GONE}, {@code SOURCE_CORRUPT} or {@code NEEDS_UPGRADE} if the manifest is missing, damaged or too new
- * @throws KmsException as {@link KeyWrapper#unwrap} does
- */
+   * cache. The caller must close the result.
+   *
+   * @throws StoreException with {@code SOURCE_GONE}, {@code SOURCE_CORRUPT} or {@code
+   *     NEEDS_UPGRADE} if the manifest is missing, damaged or too new
+   * @throws KmsException as {@link KeyWrapper#unwrap} does
+   */
   public OpenedSnapshot open(SnapshotId snapshot) throws StoreException, KmsException {
     return OpenedSnapshot.of(read(snapshot), keys.uncached());
   }
@@ -312,8 +313,9 @@ public final class CommittedSnapshots implements NamedFiles {
   /**
    * Opens a snapshot for one of many requests that together read it. A manifest that was verified
    * once is not read again, so the total time grows only with the size of the snapshot. The data
-   * key may come from the cache. Fails as {@link #open(SnapshotId)} does. */
-  public OpenedSnapshot openAgain(SnapshotId snapshot) throws StoreException, KmsException {
+   * key may come from the cache. Fails as {@link #open(SnapshotId)} does.
+   */
+  public OpenedSnapshot openCached(SnapshotId snapshot) throws StoreException, KmsException {
     Optional<ManifestCache.Entry> known = manifests.verified(snapshot);
     if (known.isPresent()) {
       Manifest manifest = known.get().manifest();
@@ -329,7 +331,7 @@ public final class CommittedSnapshots implements NamedFiles {
 
   /** Returns the snapshot's hashes, if its key may be used. */
   public DiskHashes hashes(SnapshotId snapshot) throws StoreException, KmsException {
-    try (OpenedSnapshot opened = openAgain(snapshot)) {
+    try (OpenedSnapshot opened = openCached(snapshot)) {
       return opened.hashes();
     }
   }
@@ -358,7 +360,7 @@ public final class CommittedSnapshots implements NamedFiles {
       return manifest;
     } catch (EnvelopeException e) {
       // Only the data key tells a newer manifest from a damaged one.
-      try (OpenedSnapshot opened = openAgain(snapshot)) {
+      try (OpenedSnapshot opened = openCached(snapshot)) {
         return opened.manifest();
       }
     }
@@ -376,7 +378,7 @@ public final class CommittedSnapshots implements NamedFiles {
   private UnverifiedManifest parse(SnapshotId snapshot, byte[] bytes) throws StoreException {
     try {
       UnverifiedManifest manifest = ManifestCodec.parse(bytes);
-      UnverifiedManifest.Head claims = manifest.head();
+      UnverifiedManifest.StableFields claims = manifest.head();
       if (!claims.snapshotId().equals(snapshot) || !claims.region().equals(region)) {
         throw new StoreException(
             FailureCode.SOURCE_CORRUPT,

@@ -14,7 +14,10 @@ import java.util.function.Function;
  * cached manifest is correct, unless its snapshot was deleted. Safe for use by many threads.
  */
 public final class ManifestCache {
-  /** The cache's capacity, in segments. The largest disk has 32,768 segments. Each needs about 450 bytes. */
+  /**
+   * The cache's capacity, in segments. The largest disk has 32,768 segments. Each needs about 450
+   * bytes.
+   */
   private static final int MAX_SEGMENTS = 40_000;
 
   /** A cached manifest. The hashes are present only if it was verified. */

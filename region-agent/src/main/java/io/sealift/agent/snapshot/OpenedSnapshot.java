@@ -21,7 +21,7 @@ public record OpenedSnapshot(Manifest manifest, DiskHashes hashes, DataKey dataK
   /** Unwraps the data key, and verifies the manifest with it. */
   static OpenedSnapshot of(UnverifiedManifest unverified, KeyWrapper keys)
       throws StoreException, KmsException {
-    UnverifiedManifest.Head head = unverified.head();
+    UnverifiedManifest.StableFields head = unverified.head();
     DataKey dataKey =
         keys.unwrap(
             head.wrappedKey(),

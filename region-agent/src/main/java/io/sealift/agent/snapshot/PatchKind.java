@@ -4,6 +4,8 @@ package io.sealift.agent.snapshot;
 public enum PatchKind {
   /** The source has the older version too. All sites with the version get the same patch. */
   SHARED,
-  /** The source uses the page fingerprints that one site has sent. Only that site gets the patch. */
+  /**
+   * The source uses the page fingerprints that one site has sent. Only that site gets the patch.
+   */
   SURVEYED
 }

@@ -1,14 +1,14 @@
 package io.sealift.agent.snapshot;
 
 import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.PartialSegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
-import io.sealift.agent.envelope.UnfinishedHead;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.StoreException;
+import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
-import io.sealift.blocks.disk.Frames;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.model.AttemptId;
 import io.sealift.protocol.message.SegmentReceipt;
@@ -25,11 +25,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * of a frame depends on the lengths of all frames before it. So a frame that comes early waits
  * where it would be without compression. It moves forward when those before it have arrived.
  *
- * <p>Each frame gets a {@linkplain UnfinishedHead note}, so that {@link KeptBlocks} can read the
- * file after an interruption.
+ * <p>Each frame gets a {@linkplain PartialSegmentHead note}, so that {@link ResumableBlocks} can
+ * read the file after an interruption.
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
-  /** The interval between syncs of the file. A power cut loses at most the data that was received in this time. A segment on a fast link takes less. */
+  /**
+   * The interval between syncs of the file. A power cut loses at most the data that was received in
+   * this time. A segment on a fast link takes less.
+   */
   private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final BlockHashes hashes;
@@ -61,7 +64,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
       StageTimer timer,
       AtomicLong received) {
     this.received = received;
-    Blocks blocks = hashes.blocks();
+    BlockSet blocks = hashes.blocks();
     this.hashes = hashes;
     this.numbers = blocks.numbers();
     this.compresses = compresses;
@@ -102,7 +105,8 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
       isStarted = true;
     }
     file.write(
-        ByteBuffer.wrap(sealer.note(block, received.get())), UnfinishedHead.notePosition(block));
+        ByteBuffer.wrap(sealer.note(block, received.get())),
+        PartialSegmentHead.notePosition(block));
     if (System.nanoTime() - flushedAtNanos > FLUSH_NANOS) {
       flush();
     }
@@ -128,8 +132,10 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
       length = block.frameLength();
     } else if (compresses) {
       compressed =
-          compressed.length == 0 ? new byte[Frames.bufferBytes(cipher.length)] : compressed;
-      int shorter = Frames.compress(frame, length, compressed);
+          compressed.length == 0
+              ? new byte[BlockCompression.bufferBytes(cipher.length)]
+              : compressed;
+      int shorter = BlockCompression.compress(frame, length, compressed);
       if (shorter < length) {
         frame = compressed;
         length = shorter;
@@ -159,11 +165,13 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return headLength + (long) index * blockBytes;
   }
 
-  /** Writes the file's head and padding after all blocks. The caller then completes the file. 
- * @throws StoreException with {@code NO_SPACE} if the disk is full
- */
+  /**
+   * Writes the file's head and padding after all blocks. The caller then completes the file.
+   *
+   * @throws StoreException with {@code NO_SPACE} if the disk is full
+   */
   public SegmentReceipt finish(AttemptId attempt) throws StoreException {
-    SegmentSealer.Ends ends = sealer.finish(attempt);
+    SegmentSealer.HeadAndPadding ends = sealer.finish(attempt);
     file.write(ByteBuffer.wrap(ends.padding()), end);
     file.truncate(ends.receipt().storedBytes());
     file.write(ByteBuffer.wrap(ends.head()), 0);

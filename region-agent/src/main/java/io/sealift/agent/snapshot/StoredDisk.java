@@ -3,11 +3,11 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
-import io.sealift.blocks.disk.Frames;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import java.util.Arrays;
@@ -21,14 +21,20 @@ import java.util.Optional;
 public final class StoredDisk implements Disk {
   /** The segment files of a disk. */
   interface Segments extends AutoCloseable {
-    /** Opens a segment. Empty if it holds no data. 
- * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code SOURCE_CORRUPT} if the segment's file is missing or damaged
- */
+    /**
+     * Opens a segment. Empty if it holds no data.
+     *
+     * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code
+     *     SOURCE_CORRUPT} if the segment's file is missing or damaged
+     */
     Optional<StoredSegment> open(int segment) throws StoreException;
 
-    /** Is called before each read. 
- * @throws KmsException if the data key may no longer be used, for example with {@code KEY_DISABLED}
- */
+    /**
+     * Is called before each read.
+     *
+     * @throws KmsException if the data key may no longer be used, for example with {@code
+     *     KEY_DISABLED}
+     */
     void confirmKey() throws KmsException;
 
     /** Is called for each read that fails. */
@@ -65,7 +71,7 @@ public final class StoredDisk implements Disk {
   }
 
   @Override
-  public Blocks dataBlocks(int segment) throws StoreException {
+  public BlockSet dataBlocks(int segment) throws StoreException {
     return hashes(segment).blocks();
   }
 
@@ -75,14 +81,14 @@ public final class StoredDisk implements Disk {
       return segment(segment)
           .map(stored -> stored.head().hashes())
           .orElseGet(
-              () -> new BlockHashes(new Blocks(geometry, segment, new BitSet()), new byte[0]));
+              () -> new BlockHashes(new BlockSet(geometry, segment, new BitSet()), new byte[0]));
     } catch (StoreException e) {
       throw failed(segment, e);
     }
   }
 
   @Override
-  public Blocks candidates(BlockHashes wanted) throws StoreException {
+  public BlockSet candidates(BlockHashes wanted) throws StoreException {
     return wanted.equalIn(hashes(wanted.blocks().segment()));
   }
 
@@ -92,7 +98,7 @@ public final class StoredDisk implements Disk {
     int frameLength = readFrame(segment, block, into);
     if (frameLength < length) {
       System.arraycopy(into, 0, buffer, 0, frameLength);
-      if (!Frames.decompress(buffer, frameLength, into, length)) {
+      if (!BlockCompression.decompress(buffer, frameLength, into, length)) {
         throw failed(
             segment,
             current.orElseThrow().altered(block, new EnvelopeException("its frame is malformed")));
@@ -119,8 +125,9 @@ public final class StoredDisk implements Disk {
   }
 
   /**
-   * Reads a block that holds data. 
- * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
+   * Reads a block that holds data.
+   *
+   * @throws FailureException with {@code SOURCE_CORRUPT} unless the block matches its hash
    */
   public void check(int segment, int block, CheckedBlock buffer) throws FailureException {
     if (!buffer.tryLoad(hashes(segment), block, into -> readFrame(segment, block, into))) {

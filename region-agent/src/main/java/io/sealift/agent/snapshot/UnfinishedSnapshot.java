@@ -8,10 +8,10 @@ import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.SpareFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureException;
@@ -51,9 +51,11 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return dataKey;
   }
 
-  /** Creates the file of one attempt at a segment, and waits until there is room for it. 
- * @throws FailureException as {@link SegmentStore#create} and {@link AttemptFile#reserve} do
- */
+  /**
+   * Creates the file of one attempt at a segment, and waits until there is room for it.
+   *
+   * @throws FailureException as {@link SegmentStore#create} and {@link AttemptFile#reserve} do
+   */
   public AttemptFile create(int segment, AttemptId attempt, StopSignal stop)
       throws FailureException {
     SnapshotGeometry geometry = content.geometry();
@@ -82,7 +84,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return new SealingWriter(
         hashes,
         compresses,
-        new SegmentSealer(dataKey, content, hashes, Salts.draw()),
+        new SegmentSealer(dataKey, content, hashes, Salts.generate()),
         file,
         timer,
         received);
@@ -90,42 +92,46 @@ public final class UnfinishedSnapshot implements AutoCloseable {
 
   /** Whether an earlier attempt at the segment may have left blocks. */
   public boolean wasInterrupted(int segment, AttemptId own) {
-    return !store.spare().otherParts(id, new SegmentFileName(segment, own)).isEmpty();
+    return !store.cache().otherParts(id, new SegmentFileName(segment, own)).isEmpty();
   }
 
   /**
    * Gives the receiver the blocks of earlier attempts, and adds their traffic to the writer's
-   * count. 
- * @throws FailureException if the work is stopped or the writer fails, for example with {@code NO_SPACE}; an unreadable file of an earlier attempt is no failure
- */
+   * count.
+   *
+   * @throws FailureException if the work is stopped or the writer fails, for example with {@code
+   *     NO_SPACE}; an unreadable file of an earlier attempt is no failure
+   */
   public void resume(AttemptId own, SealingWriter writer, SegmentReceiver receiver)
       throws FailureException {
-    Blocks blocks = writer.hashes().blocks();
+    BlockSet blocks = writer.hashes().blocks();
     long ownBytes = writer.received().get();
-    for (Path part : store.spare().otherParts(id, new SegmentFileName(blocks.segment(), own))) {
+    for (Path part : store.cache().otherParts(id, new SegmentFileName(blocks.segment(), own))) {
       Optional<Runnable> twice = Optional.empty();
       try (FileChannel file = FileChannel.open(part);
-          KeptBlocks kept = new KeptBlocks(file, dataKey, content, blocks)) {
+          ResumableBlocks kept = new ResumableBlocks(file, dataKey, content, blocks)) {
         writer.received().accumulateAndGet(ownBytes + kept.receivedBytes(), Math::max);
-        twice = store.spare().allowTwice(kept.frameBytes());
+        twice = store.cache().borrowReserve(kept.frameBytes());
         // If the disk cannot hold the blocks twice, drop them: they are transferred again.
         if (twice.isPresent()) {
           receiver.take(kept);
           writer.flush();
         }
-        SpareFiles.delete(part);
+        TransferCache.delete(part);
       } catch (IOException e) {
         LOGGER.atDebug().setCause(e).log("an earlier attempt has left no block");
-        SpareFiles.delete(part);
+        TransferCache.delete(part);
       } finally {
         twice.ifPresent(Runnable::run);
       }
     }
   }
 
-  /** Returns the head of a complete file, after it was proven authentic. 
- * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or was altered
- */
+  /**
+   * Returns the head of a complete file, after it was proven authentic.
+   *
+   * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or was altered
+   */
   public SegmentHead head(SegmentFileName name) throws StoreException {
     try (StoredSegment segment =
         StoredSegment.open(store.open(id, name), dataKey, content, id, name.segment())) {

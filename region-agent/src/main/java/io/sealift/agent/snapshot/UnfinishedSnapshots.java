@@ -2,7 +2,7 @@ package io.sealift.agent.snapshot;
 
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.kms.EncryptionContext;
-import io.sealift.agent.kms.KeyWork;
+import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SegmentStore;
@@ -14,13 +14,15 @@ import io.sealift.protocol.message.PreparedSnapshot;
 /** The snapshots that are being written to one region's store. Safe for use by many threads. */
 public record UnfinishedSnapshots(RegionId region, SegmentStore store, KeyWrapper keys) {
   /** Returns a view of the snapshots that audits the use of data keys with this context. */
-  public UnfinishedSnapshots on(KeyWork work) {
+  public UnfinishedSnapshots on(KeyAuditContext work) {
     return new UnfinishedSnapshots(region, store, keys.on(work));
   }
 
-  /** Unwraps the data key of a snapshot. The caller must close the result. 
- * @throws KmsException as {@link KeyWrapper#unwrap} does
- */
+  /**
+   * Unwraps the data key of a snapshot. The caller must close the result.
+   *
+   * @throws KmsException as {@link KeyWrapper#unwrap} does
+   */
   public UnfinishedSnapshot open(PreparedSnapshot prepared, SnapshotGeometry geometry)
       throws KmsException {
     SnapshotId id = prepared.snapshotId();

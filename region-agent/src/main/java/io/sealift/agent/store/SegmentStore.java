@@ -24,18 +24,25 @@ import java.util.function.ObjIntConsumer;
  *   <li>The first manifest of a snapshot stays.
  * </ul>
  *
- * Any method that throws {@link StoreException} may use {@code STORE_UNAVAILABLE} for an outage, {@code NO_SPACE} for a full store, and {@code STORE_FAILED} for other I/O errors. Several agents may use one store at the same time. Safe for use by many threads.
+ * Any method that throws {@link StoreException} may use {@code STORE_UNAVAILABLE} for an outage,
+ * {@code NO_SPACE} for a full store, and {@code STORE_FAILED} for other I/O errors. Several agents
+ * may use one store at the same time. Safe for use by many threads.
  */
 public interface SegmentStore {
   /**
    * Whether this is still the store that was opened. If it is not, no method reports anything as
-   * missing, durable or deleted. 
- * @throws StoreException if {@code store.json} is damaged or cannot be read
- */
+   * missing, durable or deleted.
+   *
+   * @throws StoreException if {@code store.json} is damaged or cannot be read
+   */
   boolean isMounted() throws StoreException;
 
-  /** Checks that the store is still mounted. Otherwise any answer about its files would be wrong.
- * @throws StoreException if it is not: with {@code STORE_FAILED} for a directory, and {@code STORE_UNAVAILABLE} for a bucket */
+  /**
+   * Checks that the store is still mounted. Otherwise any answer about its files would be wrong.
+   *
+   * @throws StoreException if it is not: with {@code STORE_FAILED} for a directory, and {@code
+   *     STORE_UNAVAILABLE} for a bucket
+   */
   default void requireMounted() throws StoreException {
     if (!isMounted()) {
       throw new StoreException(
@@ -51,9 +58,11 @@ public interface SegmentStore {
    */
   void requireWorking(StoreException problem) throws StoreException;
 
-  /** Is called every two seconds by one thread. Returns false if the agent has lost its store. 
- * @throws StoreException as {@link #isMounted} does
- */
+  /**
+   * Is called every two seconds by one thread. Returns false if the agent has lost its store.
+   *
+   * @throws StoreException as {@link #isMounted} does
+   */
   default boolean checkHealth() throws StoreException {
     return isMounted();
   }
@@ -79,90 +88,124 @@ public interface SegmentStore {
    */
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
-  /** Tries a write, unless writes have timeouts. Hangs if the store does. 
- * @throws StoreException with {@code STALLED} if the write fails for another reason than a full disk
- */
+  /**
+   * Tries a write, unless writes have timeouts. Hangs if the store does.
+   *
+   * @throws StoreException with {@code STALLED} if the write fails for another reason than a full
+   *     disk
+   */
   default void requireWrites() throws StoreException {}
 
   /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
   Runnable sweeper(SweepRules rules);
 
-/** Returns the store's free and total space.
- * @throws StoreException with {@code STORE_FAILED} if the disk is unmounted, or does not report its space
- */
+  /**
+   * Returns the store's free and total space.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if the disk is unmounted, or does not report
+   *     its space
+   */
   StoreSpace space() throws StoreException;
 
-  /** The transfer cache, with patches and the files of unreported attempts. These files are deleted with their snapshots. */
-  SpareFiles spare();
+  /**
+   * The transfer cache, with patches and the files of unreported attempts. These files are deleted
+   * with their snapshots.
+   */
+  TransferCache cache();
 
-  /** Lists all snapshots, committed or not. 
- * @throws StoreException if the store is unmounted or cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Lists all snapshots, committed or not.
+   *
+   * @throws StoreException if the store is unmounted or cannot be listed: with {@code
+   *     STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+   */
   List<SnapshotId> snapshots() throws StoreException;
 
-  /** Creates a snapshot durably. Does nothing if the snapshot exists. 
- * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
- */
+  /**
+   * Creates a snapshot durably. Does nothing if the snapshot exists.
+   *
+   * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
+   *     if it is read-only or has an outage
+   */
   void prepare(SnapshotId snapshot) throws StoreException;
 
   /**
-   * Starts a file for one attempt at one segment of a prepared snapshot. Its bytes are also in the {@linkplain #spare transfer cache}, so that a later attempt can use them. 
- * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was deleted
- */
+   * Starts a file for one attempt at one segment of a prepared snapshot. Its bytes are also in the
+   * {@linkplain #cache transfer cache}, so that a later attempt can use them.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was
+   *     deleted
+   */
   AttemptFile create(SnapshotId snapshot, int segment, AttemptId attempt) throws StoreException;
 
-  /** Opens a segment file.
- * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read. */
+  /**
+   * Opens a segment file.
+   *
+   * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read.
+   */
   StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException;
 
-  /** Opens a segment file for a caller that reads this range first. The file should contain it. 
- * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
- */
+  /**
+   * Opens a segment file for a caller that reads this range first. The file should contain it.
+   *
+   * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
+   */
   default StoredFile open(SnapshotId snapshot, SegmentFileName file, ByteRange first)
       throws StoreException {
     return open(snapshot, file);
   }
 
   /**
-   * Opens a segment file for one of the parts that another region pulls. The bytes may come from a buffer, so
-   * they prove nothing about the store.
+   * Opens a segment file for one of the parts that another region pulls. The bytes may come from a
+   * buffer, so they prove nothing about the store.
    *
-   * @param fileBytes the expected length of the whole file 
- * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
- */
+   * @param fileBytes the expected length of the whole file
+   * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
+   */
   default StoredFile openPart(
       SnapshotId snapshot, SegmentFileName file, long fileBytes, ByteRange first)
       throws StoreException {
     return open(snapshot, file, first);
   }
 
-  /** Lists the files of one segment. Empty if the snapshot does not exist. 
- * @throws StoreException if the files cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Lists the files of one segment. Empty if the snapshot does not exist.
+   *
+   * @throws StoreException if the files cannot be listed: with {@code STORE_UNAVAILABLE} for a
+   *     bucket, and usually {@code STORE_FAILED} for a directory
+   */
   List<SegmentFileName> files(SnapshotId snapshot, int segment) throws StoreException;
 
   /**
    * Commits a prepared snapshot. The whole manifest becomes visible at once, and is durable.
    *
    * @return the manifest in effect: this one, or an earlier one if the snapshot was already
-   *     committed 
- * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was deleted
- */
+   *     committed
+   * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was
+   *     deleted
+   */
   byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException;
 
-  /** Reads the snapshot's manifest file. Empty if the snapshot is not committed. 
- * @throws StoreException if the store is unmounted or cannot be read: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Reads the snapshot's manifest file. Empty if the snapshot is not committed.
+   *
+   * @throws StoreException if the store is unmounted or cannot be read: with {@code
+   *     STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+   */
   Optional<byte[]> manifest(SnapshotId snapshot) throws StoreException;
 
-/** Whether the snapshot has a manifest.
- * @throws StoreException if the store cannot tell; an error never counts as a missing manifest
- */
+  /**
+   * Whether the snapshot has a manifest.
+   *
+   * @throws StoreException if the store cannot tell; an error never counts as a missing manifest
+   */
   boolean isCommitted(SnapshotId snapshot) throws StoreException;
 
   /**
-   * Checks that the snapshot is not committed. Only a journal that was rolled back requests more work on a committed one.
- * @throws StoreException with {@code STORE_FAILED} if the snapshot has a manifest
+   * Checks that the snapshot is not committed. Only a journal that was rolled back requests more
+   * work on a committed one.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if the snapshot has a manifest
    */
   default void requireUnfinished(SnapshotId snapshot) throws StoreException {
     if (isCommitted(snapshot)) {
@@ -173,22 +216,28 @@ public interface SegmentStore {
     }
   }
 
-  /** Deletes all other segment files of a committed snapshot, and what killed attempts left. 
- * @throws StoreException if a file cannot be deleted: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Deletes all other segment files of a committed snapshot, and what killed attempts left.
+   *
+   * @throws StoreException if a file cannot be deleted: with {@code STORE_UNAVAILABLE} for a
+   *     bucket, and usually {@code STORE_FAILED} for a directory
+   */
   void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException;
 
   /**
    * Deletes a snapshot, if it exists. A half-deleted snapshot does not count as committed.
    *
-   * @param progress called after each file 
- * @throws StoreException if the store is unmounted or files remain: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+   * @param progress called after each file
+   * @throws StoreException if the store is unmounted or files remain: with {@code
+   *     STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
+   */
   void delete(SnapshotId snapshot, Runnable progress) throws StoreException;
 
-/** Deletes a snapshot, if it exists.
- * @throws StoreException as {@link #delete(SnapshotId, Runnable)} does
- */
+  /**
+   * Deletes a snapshot, if it exists.
+   *
+   * @throws StoreException as {@link #delete(SnapshotId, Runnable)} does
+   */
   default void delete(SnapshotId snapshot) throws StoreException {
     delete(snapshot, () -> {});
   }

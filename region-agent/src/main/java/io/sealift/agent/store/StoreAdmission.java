@@ -41,7 +41,7 @@ public final class StoreAdmission {
   }
 
   /** Must be called when a coordinator has accepted a store, for this region or another. */
-  public synchronized void heard(StoreAccepted order) {
+  public synchronized void apply(StoreAccepted order) {
     accepted.put(order.region(), order);
     notifyAll();
   }

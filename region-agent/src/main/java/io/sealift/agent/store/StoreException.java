@@ -4,7 +4,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.WriteRefusal;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -43,7 +43,10 @@ public final class StoreException extends FailureException {
     return of(what, "the region's store", cause);
   }
 
-  /** Creates the exception for an I/O error outside the store. A message about a full disk names this place. */
+  /**
+   * Creates the exception for an I/O error outside the store. A message about a full disk names
+   * this place.
+   */
   public static StoreException of(String what, String place, IOException cause) {
     Optional<WriteRefusal> refusal = WriteRefusal.ofDisk(cause);
     if (refusal.equals(Optional.of(WriteRefusal.READ_ONLY))) {
@@ -95,7 +98,7 @@ public final class StoreException extends FailureException {
   }
 
   // Matches the message, because the JDK has no exception types for disk errors. Errors of a
-// network or of this process do not match.
+  // network or of this process do not match.
   private static boolean isDiskError(IOException cause) {
     String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
     return DISK_ERRORS.stream().anyMatch(message::contains);
@@ -121,10 +124,13 @@ public final class StoreException extends FailureException {
         "cannot write snapshot %s: it is not prepared, or deleted".formatted(snapshot));
   }
 
-  /** Pauses before the next try. 
- * @throws StoreException this exception if it is no outage or the time is over, or one with {@code AGENT_STOPPING} after an interrupt
- */
-  public void awaitRetry(Retries retries) throws StoreException {
+  /**
+   * Pauses before the next try.
+   *
+   * @throws StoreException this exception if it is no outage or the time is over, or one with
+   *     {@code AGENT_STOPPING} after an interrupt
+   */
+  public void awaitRetry(RetryLoop retries) throws StoreException {
     if (!code().isOutage() || retries.isOver()) {
       throw this;
     }
@@ -135,7 +141,9 @@ public final class StoreException extends FailureException {
     }
   }
 
-  /** Converts an interrupt into {@code AGENT_STOPPING}, and restores the thread's interrupt flag. */
+  /**
+   * Converts an interrupt into {@code AGENT_STOPPING}, and restores the thread's interrupt flag.
+   */
   public static StoreException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
     return new StoreException(FailureCode.AGENT_STOPPING, "the agent stops", cause);

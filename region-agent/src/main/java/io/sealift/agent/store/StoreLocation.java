@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The directory or bucket of a region's store. {@code toString} names it for operators. Safe for use by
- * many threads.
+ * The directory or bucket of a region's store. {@code toString} names it for operators. Safe for
+ * use by many threads.
  */
 public interface StoreLocation extends AutoCloseable {
 
@@ -22,57 +22,84 @@ public interface StoreLocation extends AutoCloseable {
 
   /**
    * Is asked after {@link #check} has failed. Returns true if a store is here that only refuses
-   * writes. It can then be opened, because it has passed the check when it was created. 
- * @throws StoreException if the store cannot be read either
- */
+   * writes. It can then be opened, because it has passed the check when it was created.
+   *
+   * @throws StoreException if the store cannot be read either
+   */
   boolean fallBackToReading() throws StoreException;
 
-  /** Returns the store that is here now. Empty if there is none. Creates nothing. 
- * @throws StoreException with {@code STORE_FAILED} if {@code store.json} is damaged or has an unsupported format
- */
+  /**
+   * Returns the store that is here now. Empty if there is none. Creates nothing.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if {@code store.json} is damaged or has an
+   *     unsupported format
+   */
   default Optional<StoreIdentity> identity() throws StoreException {
     return StoreMarker.find(this);
   }
 
-  /** Whether there are no snapshots. Creates nothing. 
- * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Whether there are no snapshots. Creates nothing.
+   *
+   * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a
+   *     bucket, and usually {@code STORE_FAILED} for a directory
+   */
   boolean isEmpty() throws StoreException;
 
-  /** Returns the store's shared files, if it is a bucket with working conditional writes. The first call tests them. 
- * @throws StoreException with {@code STORE_UNAVAILABLE} if an outage prevents the test
- */
+  /**
+   * Returns the store's shared files, if it is a bucket with working conditional writes. The first
+   * call tests them.
+   *
+   * @throws StoreException with {@code STORE_UNAVAILABLE} if an outage prevents the test
+   */
   Optional<SharedFiles> sharedFiles() throws StoreException;
 
-  /** Opens the store. Its writes leave {@code reserveBytes} free on the local disk. 
- * @throws StoreException if the local directories cannot be created, the bucket cannot be tested, or {@code store.json} cannot be read
- */
+  /**
+   * Opens the store. Its writes leave {@code reserveBytes} free on the local disk.
+   *
+   * @throws StoreException if the local directories cannot be created, the bucket cannot be tested,
+   *     or {@code store.json} cannot be read
+   */
   SegmentStore open(long reserveBytes) throws StoreException;
 
   /** What an operator should do if the region's store is not here. */
   String advice();
 
-  /** Reads the start of a file. {@link StoreLayout} defines the names. 
- * @throws StoreException if the file exists but cannot be read: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Reads the start of a file. {@link StoreLayout} defines the names.
+   *
+   * @throws StoreException if the file exists but cannot be read: with {@code STORE_UNAVAILABLE}
+   *     for a bucket, and usually {@code STORE_FAILED} for a directory
+   */
   Optional<byte[]> read(String name, int maxBytes) throws StoreException;
 
-  /** Returns the names that the snapshots' manifests have, or will have. Creates nothing. 
- * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a bucket, and usually {@code STORE_FAILED} for a directory
- */
+  /**
+   * Returns the names that the snapshots' manifests have, or will have. Creates nothing.
+   *
+   * @throws StoreException if the store cannot be listed: with {@code STORE_UNAVAILABLE} for a
+   *     bucket, and usually {@code STORE_FAILED} for a directory
+   */
   List<String> manifests() throws StoreException;
 
-  /** Writes the marker's file durably, unless another agent was faster. 
- * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
- */
+  /**
+   * Writes the marker's file durably, unless another agent was faster.
+   *
+   * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
+   *     if it is read-only or has an outage
+   */
   void createMarker(byte[] content) throws StoreException;
 
-  /** Replaces the marker's file in one step. Several agents may do this at once. 
- * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
- */
+  /**
+   * Replaces the marker's file in one step. Several agents may do this at once.
+   *
+   * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
+   *     if it is read-only or has an outage
+   */
   void replaceMarker(byte[] content) throws StoreException;
 
-  /** Releases the location's resources. A store that was opened from it must not be used afterwards. */
+  /**
+   * Releases the location's resources. A store that was opened from it must not be used afterwards.
+   */
   @Override
   void close();
 }

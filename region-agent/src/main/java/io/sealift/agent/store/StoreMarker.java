@@ -67,9 +67,12 @@ public final class StoreMarker {
     return marker;
   }
 
-  /** Refuses the store of another region. Writes nothing. 
- * @throws StoreException with {@code STORE_FAILED} if the marker names another region, or is damaged
- */
+  /**
+   * Refuses the store of another region. Writes nothing.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if the marker names another region, or is
+   *     damaged
+   */
   public static void requireEmptyOrOf(StoreLocation location, RegionId region)
       throws StoreException {
     Optional<StoreMarker> marker = read(location);
@@ -93,9 +96,10 @@ public final class StoreMarker {
 
   /**
    * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
-   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones. 
- * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
- */
+   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
+   */
   public static void requireCurrentFormat(StoreLocation location) throws StoreException {
     if (read(location).isPresent()) {
       return;
@@ -147,10 +151,13 @@ public final class StoreMarker {
     return new StoreIdentity(content.storeId(), content.clusterId());
   }
 
-  /** Records the cluster that has accepted the store. 
- * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE} if it is read-only or has an outage
- */
-  public void keep(StoreIdentity accepted) throws StoreException {
+  /**
+   * Records the cluster that has accepted the store.
+   *
+   * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
+   *     if it is read-only or has an outage
+   */
+  public void recordCluster(StoreIdentity accepted) throws StoreException {
     if (!accepted.equals(identity())) {
       Content changed =
           new Content(content.format(), content.region(), accepted.storeId(), accepted.clusterId());

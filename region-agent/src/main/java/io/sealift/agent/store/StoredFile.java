@@ -9,9 +9,9 @@ public interface StoredFile extends AutoCloseable {
   long lengthBytes();
 
   /**
-   * Fills a heap buffer with the bytes from this position on. 
- * @throws StoreException with {@code SOURCE_CORRUPT} if
-   * the file ends too early.
+   * Fills a heap buffer with the bytes from this position on.
+   *
+   * @throws StoreException with {@code SOURCE_CORRUPT} if the file ends too early.
    */
   void read(ByteBuffer target, long position) throws StoreException;
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * @param clock this machine's clock, to compare with the times of files
  */
 public record SweepRules(
-    NamedFiles namedFiles,
+    ReferencedFiles namedFiles,
     Consumer<List<SnapshotId>> inventory,
     Duration strayAge,
     InstantSource clock) {
@@ -32,12 +32,13 @@ public record SweepRules(
 
   /**
    * Deletes the files if the snapshot's data key verifies its manifest. A damaged manifest may name
-   * the wrong files. 
- * @throws StoreException if a deletion fails; the remaining files then stay
- */
+   * the wrong files.
+   *
+   * @throws StoreException if a deletion fails; the remaining files then stay
+   */
   public <F> void deleteStrays(SnapshotId snapshot, List<F> strays, Deletion<F> deletion)
       throws StoreException {
-    if (!strays.isEmpty() && namedFiles.areCertain(snapshot)) {
+    if (!strays.isEmpty() && namedFiles.isManifestVerified(snapshot)) {
       for (F file : strays) {
         deletion.delete(file);
         LOGGER

@@ -10,12 +10,12 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.IdSource;
 import io.sealift.model.TraceParent;
-import io.sealift.protocol.message.ForeignText;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs one attempt at a task and reports its result. Safe for use by many threads. */
 public record AttemptRunner(
-    Tasks tasks,
+    TaskHandlerRegistry tasks,
     IdSource ids,
     AttemptMetrics metrics,
     AttemptContext.Dependencies dependencies,
@@ -34,9 +34,9 @@ public record AttemptRunner(
    * Works on the task, and returns when the result, good or bad, is durably reported.
    *
    * @param trace the attempt's span
-   * @param freeSlot called by another thread if the attempt hangs 
- * @throws ReportFailedException if Kafka did not acknowledge the result
- */
+   * @param freeSlot called by another thread if the attempt hangs
+   * @throws ReportFailedException if Kafka did not acknowledge the result
+   */
   public void run(TaskMessage given, TraceParent trace, Runnable freeSlot)
       throws ReportFailedException {
     TaskMessage task =
@@ -96,12 +96,12 @@ public record AttemptRunner(
           context.attempt(),
           context.agentId(),
           FailureCode.INTERNAL,
-          new Quotation("internal error in agent %s".formatted(context.agentId())));
+          new UntrustedText("internal error in agent %s".formatted(context.agentId())));
     }
   }
 
   private static AttemptFailed failed(AttemptContext context, FailureException cause) {
-    String reason = ForeignText.printable(String.valueOf(cause.getMessage()));
+    String reason = TextSanitizer.printable(String.valueOf(cause.getMessage()));
     LOGGER
         .atInfo()
         .addKeyValue("taskId", context.head().taskId())
@@ -111,7 +111,11 @@ public record AttemptRunner(
         .addKeyValue("reason", reason)
         .log("attempt failed");
     return new AttemptFailed(
-        context.head(), context.attempt(), context.agentId(), cause.code(), new Quotation(reason));
+        context.head(),
+        context.attempt(),
+        context.agentId(),
+        cause.code(),
+        new UntrustedText(reason));
   }
 
   private void count(TaskMessage task, AttemptReport result, long nanos) {

@@ -18,7 +18,7 @@ public record ChangeKey(KeyCatalog catalog) implements Task<TaskMessage.ChangeKe
           context.head(), context.attempt(), context.agentId(), catalog.change(task));
     } catch (KmsException e) {
       // The key is already disabled in memory, so the task must not fail for good. With
-// STORE_UNAVAILABLE, the engine waits and retries it.
+      // STORE_UNAVAILABLE, the engine waits and retries it.
       throw e.isUnwritable() && task.action().withdraws()
           ? new FailureException(FailureCode.STORE_UNAVAILABLE, String.valueOf(e.getMessage()), e)
           : e;

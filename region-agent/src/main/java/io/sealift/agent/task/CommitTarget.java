@@ -73,8 +73,8 @@ public record CommitTarget(UnfinishedSnapshots unfinished)
               opened.content(),
               commit.prepared().wrappedKey(),
               receipts,
-              SealedField.of(hashes, dataKey, snapshot, Salts.draw()),
-              SealedField.of(commit.catalog(), dataKey, snapshot, Salts.draw())),
+              SealedField.of(hashes, dataKey, snapshot, Salts.generate()),
+              SealedField.of(commit.catalog(), dataKey, snapshot, Salts.generate())),
           dataKey);
     }
   }

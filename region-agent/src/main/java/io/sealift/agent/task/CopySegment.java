@@ -2,7 +2,7 @@ package io.sealift.agent.task;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.AttemptMetrics;
-import io.sealift.agent.attempt.BlockBuffers;
+import io.sealift.agent.attempt.BlockBufferPool;
 import io.sealift.agent.attempt.CopySlots;
 import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.envelope.DataKey;
@@ -10,26 +10,26 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.PatchKey;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.grant.SourceManifests;
-import io.sealift.agent.patch.PassedOnPatch;
 import io.sealift.agent.patch.PatchWriter;
+import io.sealift.agent.patch.RelayedPatch;
 import io.sealift.agent.pull.PulledPatch;
 import io.sealift.agent.pull.PulledSegment;
 import io.sealift.agent.pull.SegmentPull;
-import io.sealift.agent.pull.Sources;
-import io.sealift.agent.pull.WholeBlocks;
-import io.sealift.agent.snapshot.OlderSnapshots;
+import io.sealift.agent.pull.SourceRegionClients;
+import io.sealift.agent.pull.WholeBlockFetcher;
+import io.sealift.agent.snapshot.DeltaBases;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.snapshot.SealingWriter;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.agent.store.SpareFiles;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Reuse;
-import io.sealift.blocks.patch.UnitPool;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
@@ -50,11 +50,11 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public record CopySegment(
     UnfinishedSnapshots unfinished,
-    OlderSnapshots bases,
-    Sources sources,
+    DeltaBases bases,
+    SourceRegionClients sources,
     CopySlots slots,
-    BlockBuffers buffers,
-    UnitPool pool,
+    BlockBufferPool buffers,
+    PatchBufferPool pool,
     AttemptMetrics metrics)
     implements Task<TaskMessage.CopySegment> {
 
@@ -62,7 +62,7 @@ public record CopySegment(
   private record Source(SourceSnapshot snapshot, DataKey dataKey, DiskHashes hashes) {}
 
   /** One attempt, where it reads, and where it writes. */
-  private record Work(
+  private record CopyAttempt(
       AttemptContext context,
       TaskMessage.CopySegment task,
       Source source,
@@ -82,15 +82,15 @@ public record CopySegment(
                     new FailureException(
                         FailureCode.UNSUPPORTED, "a segment to copy has no source"));
     StageTimer timer = metrics.startTimer();
-    String grant = context.usable(task.grantTicket());
-    String ticket = context.usable(task.pullTicket());
+    String grant = context.requireUsableTicket(task.grantTicket());
+    String ticket = context.requireUsableTicket(task.pullTicket());
     try (DataKey sourceKey = sources.grants().get(source, grant, context.trace(), context)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
-      SourceManifests.Checked checked =
+      SourceManifests.VerifiedManifest checked =
           sources.manifests().get(task, sourceKey, ticket, context.trace(), context);
       timer.lap(StageTimer.Stage.SOURCE);
-      SegmentPull.Wanted wanted =
-          new SegmentPull.Wanted(
+      SegmentPull.SegmentRequest wanted =
+          new SegmentPull.SegmentRequest(
               source,
               task.snapshot().geometry(),
               receipt(checked.manifest(), task.segment()),
@@ -115,7 +115,7 @@ public record CopySegment(
       AttemptContext context,
       TaskMessage.CopySegment task,
       Source source,
-      SegmentPull.Wanted wanted,
+      SegmentPull.SegmentRequest wanted,
       StageTimer timer)
       throws FailureException {
     SnapshotGeometry geometry = task.snapshot().geometry();
@@ -123,13 +123,14 @@ public record CopySegment(
         AttemptFile file = target.create(task.segment(), context.attempt(), context);
         SegmentPull pull = new SegmentPull(sources, context, wanted, timer)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
-      SegmentReceipt receipt = inTurn(new Work(context, task, source, target, file, timer), pull);
+      SegmentReceipt receipt =
+          inTurn(new CopyAttempt(context, task, source, target, file, timer), pull);
       context.check();
       file.complete();
       // If the report is lost, the next attempt finds all blocks in the transfer cache.
       context.afterReport(
           () ->
-              unfinished.store().spare().deleteParts(task.snapshot().snapshotId(), task.segment()));
+              unfinished.store().cache().deleteParts(task.snapshot().snapshotId(), task.segment()));
       timer.lap(StageTimer.Stage.SYNC);
       metrics.written("copied", receipt, geometry);
       return new SegmentSealed(
@@ -145,32 +146,32 @@ public record CopySegment(
 
   // An attempt needs a copy slot to move bytes and to borrow buffers. It syncs the file after that,
   // so another attempt can use the processor meanwhile.
-  private SegmentReceipt inTurn(Work work, SegmentPull pull) throws FailureException {
+  private SegmentReceipt inTurn(CopyAttempt work, SegmentPull pull) throws FailureException {
     TaskMessage.CopySegment task = work.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
     // No slot is needed on a high-latency link, where attempts mostly wait and should overlap, or
-// for a patch, which the buffer pool limits.
+    // for a patch, which the buffer pool limits.
     boolean hasTurn =
-        !sources.links().isLong(work.source().snapshot().region())
+        !sources.links().hasHighLatency(work.source().snapshot().region())
             && !(task.base().isPresent() && task.patch().isPresent() && pull.prefersPatch());
     if (hasTurn) {
-      slots.begin(task.head().jobId(), work.context());
+      slots.acquire(task.head().jobId(), work.context());
     }
     work.timer().lap(StageTimer.Stage.TURN);
     try (pull;
-        BlockBuffers.Loan loan = buffers.borrow(geometry.blockSizeBytes());
-        OlderVersion older = bases.open(task.base(), geometry)) {
+        BlockBufferPool.Lease loan = buffers.borrow(geometry.blockSizeBytes());
+        DeltaBase older = bases.open(task.base(), geometry)) {
       work.timer().lap(StageTimer.Stage.KEY_SERVICE);
       return receive(work, pull, older, loan);
     } finally {
       if (hasTurn) {
-        slots.end(task.head().jobId(), work.context());
+        slots.release(task.head().jobId(), work.context());
       }
     }
   }
 
   private SegmentReceipt receive(
-      Work work, SegmentPull pull, OlderVersion older, BlockBuffers.Loan loan)
+      CopyAttempt work, SegmentPull pull, DeltaBase older, BlockBufferPool.Lease loan)
       throws FailureException {
     Source source = work.source();
     AttemptContext context = work.context();
@@ -184,12 +185,12 @@ public record CopySegment(
     // for damaged blocks, so it also works if the source is damaged elsewhere.
     Optional<BlockHashes> known =
         older.hashes(work.task().segment()).filter(source.hashes()::contains);
-    Optional<PulledPatch.Base> base =
+    Optional<PulledPatch.LocalDeltaBase> base =
         known.isEmpty() && older.isPresent() ? patchBase(work.task(), older) : Optional.empty();
     try (PulledSegment segment =
             new PulledSegment(source.dataKey(), content, source.hashes(), loan, work.timer());
         PulledPatch patch = new PulledPatch(sources.control(), context, pull, segment, base);
-        PassedOnPatch hub = new PassedOnPatch(passedOn(work))) {
+        RelayedPatch hub = new RelayedPatch(passedOn(work))) {
       Optional<BlockHashes> hashes =
           known.isEmpty() && pull.prefersPatch() ? patch.hashes() : known;
       try (SealingWriter writer =
@@ -204,7 +205,7 @@ public record CopySegment(
             new SegmentReceiver(writer.hashes(), counting(writer, context), loan.block(), context);
         work.target().resume(context.attempt(), writer, receiver);
         receiver.take(older);
-        WholeBlocks whole = new WholeBlocks(pull, segment, receiver);
+        WholeBlockFetcher whole = new WholeBlockFetcher(pull, segment, receiver);
         if (base.isPresent() && whole.wantsPatch()) {
           patch.apply(receiver, pool, hub);
           hub.complete();
@@ -215,16 +216,24 @@ public record CopySegment(
     }
   }
 
-  private Optional<PulledPatch.Base> patchBase(TaskMessage.CopySegment task, OlderVersion older) {
+  private Optional<PulledPatch.LocalDeltaBase> patchBase(
+      TaskMessage.CopySegment task, DeltaBase older) {
     return task.patch()
-        .map(patch -> patch.sourceHasBase() ? Reuse.ANY_BYTES : Reuse.WHOLE_PAGES)
-        .flatMap(reuse -> task.base().map(id -> new PulledPatch.Base(bases, id, older, reuse)));
+        .map(
+            patch ->
+                patch.sourceHasBase() ? ReuseGranularity.ANY_BYTES : ReuseGranularity.WHOLE_PAGES)
+        .flatMap(
+            reuse ->
+                task.base().map(id -> new PulledPatch.LocalDeltaBase(bases, id, older, reuse)));
   }
 
-  /** For a hub, returns the factory that stores the received patch under the hub's own snapshot ids and key. */
-  private Optional<PassedOnPatch.Opener> passedOn(Work work) {
+  /**
+   * For a hub, returns the factory that stores the received patch under the hub's own snapshot ids
+   * and key.
+   */
+  private Optional<RelayedPatch.WriterFactory> passedOn(CopyAttempt work) {
     TaskMessage.CopySegment task = work.task();
-    SpareFiles spare = unfinished.store().spare();
+    TransferCache spare = unfinished.store().cache();
     return task.patch()
         .filter(TaskMessage.Patch::isPassedOn)
         .flatMap(patch -> task.base())
@@ -234,7 +243,7 @@ public record CopySegment(
                     new PatchWriter(
                         spare,
                         spare.patch(task.snapshot().snapshotId(), task.segment(), base.value()),
-                        new PatchKey.Source(
+                        new PatchKey.KeyMaterial(
                             work.target().dataKey(),
                             work.target().content(),
                             bases.secret(base, PatchKind.SHARED)),
@@ -246,7 +255,7 @@ public record CopySegment(
     AtomicLong written = new AtomicLong();
     return block -> {
       writer.write(block);
-      context.done(written.addAndGet(block.length()));
+      context.recordProgress(written.addAndGet(block.length()));
     };
   }
 }

@@ -25,7 +25,7 @@ public record DeleteSnapshots(SegmentStore store) implements Task<TaskMessage.De
             .log(
                 "finished snapshot kept: the journal is older than the store, run sealift rebuild");
       } else {
-        store.delete(snapshot, context::alive);
+        store.delete(snapshot, context::markAlive);
       }
     }
     return new SnapshotsDeleted(

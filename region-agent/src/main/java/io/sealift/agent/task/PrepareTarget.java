@@ -44,7 +44,7 @@ public record PrepareTarget(
       store.requireUnfinished(plan.snapshotId());
       if (plan.source().isPresent()) {
         // Request the source's key now, so that a refusal fails the preflight and not a segment.
-        String ticket = context.usable(task.grantTickets().get(i));
+        String ticket = context.requireUsableTicket(task.grantTickets().get(i));
         grants.grant(plan.source().get(), ticket, context.trace(), context).close();
       }
       prepared.add(withNewDataKey(task, plan));
@@ -58,7 +58,7 @@ public record PrepareTarget(
 
   private void requireSpace(long wantedBytes) throws FailureException {
     if (store.space().freeBytes() < wantedBytes) {
-      store.spare().giveWay(wantedBytes);
+      store.cache().evictFor(wantedBytes);
     }
     long freeBytes = store.space().freeBytes();
     if (freeBytes < wantedBytes) {

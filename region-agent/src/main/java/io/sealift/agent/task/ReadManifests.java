@@ -18,10 +18,10 @@ import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.ManifestProblem;
 import io.sealift.protocol.message.PreparedSnapshot;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.ManifestsRead;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WrappedKey;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
   @Override
   public ManifestsRead run(AttemptContext context, TaskMessage.ReadManifests task)
       throws FailureException, ReportFailedException {
-    ManifestPages pages = new ManifestPages(context, task.after());
+    ManifestReportBatcher pages = new ManifestReportBatcher(context, task.after());
     Map<KeyId, KeyDescription> keys = new HashMap<>();
     for (KeyDescription key : catalog.list()) {
       keys.put(key.keyId(), key);
@@ -107,7 +107,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
                   () ->
                       new StoreException(
                           FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
-          damage(context, manifest).map(Quotation::new));
+          damage(context, manifest).map(UntrustedText::new));
     }
   }
 
@@ -156,7 +156,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
     return new ManifestProblem(
         snapshot,
         code,
-        new Quotation(reason),
+        new UntrustedText(reason),
         key.map(WrappedKey::keyId),
         key.map(WrappedKey::keyVersion));
   }

@@ -13,9 +13,12 @@ import io.sealift.protocol.message.TaskMessage;
  */
 @FunctionalInterface
 public interface Task<T extends TaskMessage> {
-  /** Does the work on this thread, and returns its result. 
- * @throws FailureException if the attempt fails; the engine decides by the code whether to retry the task
- * @throws ReportFailedException if Kafka did not acknowledge a partial result
- */
+  /**
+   * Does the work on this thread, and returns its result.
+   *
+   * @throws FailureException if the attempt fails; the engine decides by the code whether to retry
+   *     the task
+   * @throws ReportFailedException if Kafka did not acknowledge a partial result
+   */
   AttemptReport run(AttemptContext context, T task) throws FailureException, ReportFailedException;
 }

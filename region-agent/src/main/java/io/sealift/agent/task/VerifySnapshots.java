@@ -10,17 +10,17 @@ import io.sealift.agent.snapshot.OpenedSnapshot;
 import io.sealift.agent.snapshot.StoredDisk;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotProblem;
 import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,8 +58,12 @@ public final class VerifySnapshots {
     this.rate = new RateLimiter(task.maxBytesPerSecond());
   }
 
-  /** Checks the snapshots, and returns the problems that it found.
- * @throws FailureException if the store is unmounted, unavailable or {@code STALLED}, with {@code KEY_SERVICE_UNAVAILABLE} if the key service does not answer, or if the attempt must stop */
+  /**
+   * Checks the snapshots, and returns the problems that it found.
+   *
+   * @throws FailureException if the store is unmounted, unavailable or {@code STALLED}, with {@code
+   *     KEY_SERVICE_UNAVAILABLE} if the key service does not answer, or if the attempt must stop
+   */
   public SnapshotsVerified run() throws FailureException {
     for (SnapshotCheck check : task.snapshots()) {
       context.check();
@@ -95,7 +99,7 @@ public final class VerifySnapshots {
 
   private void segment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
     try {
-      Blocks data = twice(() -> disk.dataBlocks(segment));
+      BlockSet data = twice(() -> disk.dataBlocks(segment));
       try (CheckedBlock buffer = new CheckedBlock(disk.geometry().blockSizeBytes())) {
         for (int block : data.numbers()) {
           context.check();
@@ -120,7 +124,7 @@ public final class VerifySnapshots {
       plainBytes += length;
       blocks++;
       metrics.bytes("verified").increment(length);
-      context.done(plainBytes);
+      context.recordProgress(plainBytes);
     } catch (StoreException e) {
       boolean altered = e.getCause() instanceof EnvelopeException;
       problem(id, e, altered ? "" : "block %d: ".formatted(block));
@@ -146,14 +150,19 @@ public final class VerifySnapshots {
     problem(id, cause.isDamage(), place + cause.getMessage());
   }
 
-  /** Records a problem. Each snapshot gets an equal share of the report's limit, so that one snapshot's problems cannot hide those of another. */
+  /**
+   * Records a problem. Each snapshot gets an equal share of the report's limit, so that one
+   * snapshot's problems cannot hide those of another.
+   */
   private void problem(SnapshotId id, boolean isDamage, String reason) {
     int room = SnapshotsVerified.MAX_PROBLEMS / task.snapshots().size();
     long known = problems.stream().filter(problem -> problem.snapshotId().equals(id)).count();
     if (known < room) {
       problems.add(
           new SnapshotProblem(
-              id, isDamage, new Quotation(known == 0 || known < room - 1 ? reason : "and more")));
+              id,
+              isDamage,
+              new UntrustedText(known == 0 || known < room - 1 ? reason : "and more")));
     }
   }
 }

@@ -28,8 +28,10 @@ public record AgentAuthenticator(
       Pattern.compile("(" + IdFormat.NAME + ")\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");
 
   /**
-   * Returns the registration of the agent that signed the call. 
- * @throws TicketRefusedException if the signature is missing, expired or wrong, or its agent is not registered in this region
+   * Returns the registration of the agent that signed the call.
+   *
+   * @throws TicketRefusedException if the signature is missing, expired or wrong, or its agent is
+   *     not registered in this region
    */
   public AgentRegistered authenticate(String header, SignedCall call, RegionId region)
       throws TicketRefusedException {
@@ -52,11 +54,11 @@ public record AgentAuthenticator(
   }
 
   /**
-   * Returns the registration of an agent that was last seen within the maximum lifetime of a ticket. So the key
-   * of an agent that stopped without deregistering is not accepted forever.
+   * Returns the registration of an agent that was last seen within the maximum lifetime of a
+   * ticket. So the key of an agent that stopped without deregistering is not accepted forever.
    */
   private AgentRegistered registered(AgentName caller) throws TicketRefusedException {
-    AgentRegistry.Heard heard =
+    AgentRegistry.LastRegistration heard =
         agents
             .find(caller)
             .orElseThrow(

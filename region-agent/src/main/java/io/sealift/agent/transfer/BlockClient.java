@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.net.dial.AgentPorts;
-import io.sealift.net.dial.Dialed;
+import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BlockConnection.Timeouts;
@@ -15,7 +15,7 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -42,11 +42,11 @@ public final class BlockClient implements AutoCloseable {
    * @param ranges 1 to {@link #MAX_RANGES}, in ascending order. They are requested together, so
    *     that a high-latency link does not idle between them
    */
-  public record Pull(String path, List<ByteRange> ranges, String ticket) {
+  public record RangeRequest(String path, List<ByteRange> ranges, String ticket) {
     /** This number of requests fits into a socket's buffer before the first answer is read. */
     public static final int MAX_RANGES = 8;
 
-    public Pull {
+    public RangeRequest {
       ranges = List.copyOf(ranges);
       if (ranges.isEmpty() || ranges.size() > MAX_RANGES) {
         throw new IllegalArgumentException("a pull cannot have %d ranges".formatted(ranges.size()));
@@ -65,7 +65,10 @@ public final class BlockClient implements AutoCloseable {
   private final Counter userCopyBytes;
   private final Map<Endpoint, Deque<BlockConnection>> idle = new HashMap<>();
 
-  /** For each agent with several addresses, the block port at the address where its certificate was verified. A failed pull removes the entry. */
+  /**
+   * For each agent with several addresses, the block port at the address where its certificate was
+   * verified. A failed pull removes the entry.
+   */
   private final Cache<AgentRegistered, Dialer> proved =
       Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_PROVED).build();
 
@@ -77,14 +80,19 @@ public final class BlockClient implements AutoCloseable {
     this.userCopyBytes = meters.counter(MetricNames.BYTES, "path", "user-copy");
   }
 
-  /** Requests parts of a file. Returns when the head of the first answer was read. 
- * @throws PatchPendingException if the requested patch does not exist yet
- * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, or the code of a signed refusal: {@code TICKET_REFUSED}, {@code SOURCE_GONE}, {@code SOURCE_CORRUPT}, {@code UNSUPPORTED}, {@code NEEDS_UPGRADE}, {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE}
- */
-  public SegmentBody pull(AgentRegistered source, Pull pull, StopSignal stop)
+  /**
+   * Requests parts of a file. Returns when the head of the first answer was read.
+   *
+   * @throws PatchPendingException if the requested patch does not exist yet
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, or the code
+   *     of a signed refusal: {@code TICKET_REFUSED}, {@code SOURCE_GONE}, {@code SOURCE_CORRUPT},
+   *     {@code UNSUPPORTED}, {@code NEEDS_UPGRADE}, {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  public SegmentBody pull(AgentRegistered source, RangeRequest pull, StopSignal stop)
       throws FailureException {
     SignedCall request = new SignedCall("GET", pull.path(), pull.ticket());
-    SourceCall call = new SourceCall(source, request, signer.header(request));
+    BlockPortRequest call = new BlockPortRequest(source, request, signer.header(request));
     List<ByteRange> ranges = pull.ranges();
     try {
       return exchange(
@@ -124,14 +132,16 @@ public final class BlockClient implements AutoCloseable {
   /**
    * Finds the address at which the agent shows its certificate. Sends no request.
    *
-   * @param timeout for each answer in the handshake 
- * @throws IOException if no address completes a TLS handshake with the agent's certificate
- */
+   * @param timeout for each answer in the handshake
+   * @throws IOException if no address completes a TLS handshake with the agent's certificate
+   */
   public static <E extends Exception> Dialer findBlockPort(
-      AgentRegistered agent, Duration timeout, Dialer.Wanted<E> wanted) throws IOException, E {
+      AgentRegistered agent, Duration timeout, Dialer.CancellationCheck<E> wanted)
+      throws IOException, E {
     AgentPorts ports = AgentPorts.of(agent);
-    SSLSocketFactory trust = CertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
-    try (Dialed control =
+    SSLSocketFactory trust =
+        LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();
+    try (DialedConnection control =
         ports.control().openTls(trust, Timeouts.DEFAULT.connect(), timeout, wanted)) {
       // Shut TLS down cleanly, so that the agent logs no failure.
       control.socket().close();
@@ -141,11 +151,11 @@ public final class BlockClient implements AutoCloseable {
 
   /** Reads the head of the first answer. */
   @FunctionalInterface
-  private interface Answer {
+  private interface ResponseReader {
     SegmentBody on(BlockConnection connection) throws FailureException;
   }
 
-  private SegmentBody exchange(Dialer port, String heads, StopSignal stop, Answer answer)
+  private SegmentBody exchange(Dialer port, String heads, StopSignal stop, ResponseReader answer)
       throws FailureException {
     @Nullable BlockConnection kept = takeIdle(port.endpoint());
     if (kept != null) {
@@ -162,7 +172,7 @@ public final class BlockClient implements AutoCloseable {
   }
 
   private static SegmentBody exchange(
-      BlockConnection connection, String heads, StopSignal stop, Answer answer)
+      BlockConnection connection, String heads, StopSignal stop, ResponseReader answer)
       throws FailureException {
     boolean answered = false;
     try {

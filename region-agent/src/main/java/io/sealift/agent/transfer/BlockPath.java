@@ -25,7 +25,10 @@ public record BlockPath(Kind kind, SnapshotId snapshot, int segment, int block) 
     PATCHES,
     /** The segment's patch against the fingerprints that the site has sent. */
     SURVEYED_PATCHES,
-    /** Asks the source to check the segment's head and one block. The response is one byte if both are intact. */
+    /**
+     * Asks the source to check the segment's head and one block. The response is one byte if both
+     * are intact.
+     */
     CHECKS;
 
     private String word() {

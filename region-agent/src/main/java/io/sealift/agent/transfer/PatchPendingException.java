@@ -1,6 +1,6 @@
 package io.sealift.agent.transfer;
 
-import io.sealift.blocks.patch.Survey;
+import io.sealift.blocks.patch.FingerprintExchange;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 
@@ -9,7 +9,10 @@ public final class PatchPendingException extends FailureException {
   /** The HTTP status of a source that is making the patch. */
   public static final int MAKING = 425;
 
-  /** The HTTP status of a source that needs the site's answers to a {@link Survey} first. */
+  /**
+   * The HTTP status of a source that needs the site's answers to a {@link FingerprintExchange}
+   * first.
+   */
   public static final int NEEDS_SURVEY = 428;
 
   private final int status;

@@ -15,7 +15,7 @@ import java.util.List;
 public final class SegmentBody implements AutoCloseable {
   private final BlockClient client;
   private final BlockConnection connection;
-  private final SourceCall call;
+  private final BlockPortRequest call;
   private final List<ByteRange> ranges;
   private final long fileLength;
   private final StopSignal stop;
@@ -26,7 +26,7 @@ public final class SegmentBody implements AutoCloseable {
   SegmentBody(
       BlockClient client,
       BlockConnection connection,
-      SourceCall call,
+      BlockPortRequest call,
       List<ByteRange> ranges,
       long fileLength,
       StopSignal stop) {
@@ -58,9 +58,10 @@ public final class SegmentBody implements AutoCloseable {
   }
 
   /**
-   * Fills the buffer with bytes of one part. 
- * @throws FailureException with {@code SOURCE_UNREACHABLE} if the part has too few bytes left, or if no
-   * byte arrives in time.
+   * Fills the buffer with bytes of one part.
+   *
+   * @throws FailureException with {@code SOURCE_UNREACHABLE} if the part has too few bytes left, or
+   *     if no byte arrives in time.
    */
   public void readFully(ByteBuffer target) throws FailureException {
     if (position == ranges.get(range).end() && range + 1 < ranges.size()) {

@@ -44,24 +44,32 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   public interface Call<T> {
     /**
      * Calls the agent.
- * @throws FailureException with {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another agent or a later
-     * attempt may succeed.
+     *
+     * @throws FailureException with {@code SOURCE_UNREACHABLE} or {@code TICKET_REFUSED} if another
+     *     agent or a later attempt may succeed.
      */
     T with(AgentRegistered agent) throws FailureException;
   }
 
   /**
-   * Returns the first result that an agent of the region gives. 
- * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region has no live agent
+   * Returns the first result that an agent of the region gives.
+   *
+   * @throws FailureException the call's failure: at once unless {@link #retryMayHelp}, and
+   *     otherwise after several rounds over all agents; {@code SOURCE_UNREACHABLE} if the region
+   *     has no live agent
    */
-  public <T> T first(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
-    return first(region, ThreadLocalRandom.current().nextLong(), stop, call);
+  public <T> T callAny(RegionId region, StopSignal stop, Call<T> call) throws FailureException {
+    return callAny(region, ThreadLocalRandom.current().nextLong(), stop, call);
   }
 
-  /** Like {@link #first(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code order}, a random number, ask the same agent first. 
- * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region has no live agent
- */
-  public <T> T first(RegionId region, long order, StopSignal stop, Call<T> call)
+  /**
+   * Like {@link #callAny(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code
+   * order}, a random number, ask the same agent first.
+   *
+   * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region
+   *     has no live agent
+   */
+  public <T> T callAny(RegionId region, long order, StopSignal stop, Call<T> call)
       throws FailureException {
     FailureException last =
         new FailureException(
@@ -105,8 +113,11 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
     return agents.heardWithin(LIVE, region, clock.instant());
   }
 
-  /** Whether this agent does the region's singleton work: no live agent with a readable store has a smaller id. */
-  public boolean isFirst(AgentName agent) {
+  /**
+   * Whether this agent does the region's singleton work: no live agent with a readable store has a
+   * smaller id.
+   */
+  public boolean hasLowestId(AgentName agent) {
     return live(agent.region()).stream()
         .filter(other -> other.storeTotalBytes() > 0)
         .noneMatch(other -> other.agentId().compareTo(agent.agentId()) < 0);
@@ -131,7 +142,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
 
   private List<AgentRegistered> heard(RegionId region, Instant after, Instant until, long order) {
     List<AgentRegistered> heard = new ArrayList<>();
-    for (AgentRegistry.Heard entry : agents.of(region)) {
+    for (AgentRegistry.LastRegistration entry : agents.of(region)) {
       if (entry.at().isAfter(after) && !entry.at().isAfter(until)) {
         heard.add(entry.agent());
       }

@@ -35,11 +35,11 @@ class CopySlotsTest {
             attempts.submit(
                 () -> {
                   for (int round = 0; round < 1_000; round++) {
-                    slots.begin(JOB, StopSignal.NONE);
+                    slots.acquire(JOB, StopSignal.NONE);
                     most.accumulateAndGet(moving.incrementAndGet(), Math::max);
                     Thread.onSpinWait();
                     moving.decrementAndGet();
-                    slots.end(JOB, StopSignal.NONE);
+                    slots.release(JOB, StopSignal.NONE);
                   }
                   return null;
                 });
@@ -56,23 +56,23 @@ class CopySlotsTest {
   @Test
   void anAttemptThatIsCancelledWhileItWaitsLeavesTheTurnsAsTheyWere() throws Exception {
     CopySlots slots = new CopySlots(1, 0, job -> false);
-    slots.begin(JOB, StopSignal.NONE);
-    assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).hasMessage("the target was cancelled");
-    slots.end(JOB, StopSignal.NONE);
+    slots.acquire(JOB, StopSignal.NONE);
+    assertThatThrownBy(() -> slots.acquire(JOB, CANCELLED)).hasMessage("the target was cancelled");
+    slots.release(JOB, StopSignal.NONE);
 
-    slots.begin(JOB, CANCELLED); // Is free, and so does not wait.
-    assertThatThrownBy(() -> slots.begin(JOB, CANCELLED)).isInstanceOf(FailureException.class);
+    slots.acquire(JOB, CANCELLED); // Is free, and so does not wait.
+    assertThatThrownBy(() -> slots.acquire(JOB, CANCELLED)).isInstanceOf(FailureException.class);
   }
 
   @Test
   void threeAttemptsWithARateLimitNeedNoSlot() throws Exception {
     CopySlots slots = new CopySlots(2, 3, JOB::equals);
     for (int i = 0; i < 3; i++) {
-      slots.begin(JOB, CANCELLED);
+      slots.acquire(JOB, CANCELLED);
     }
     assertThat(slots.free()).isEqualTo(2);
 
-    slots.begin(JOB, CANCELLED);
+    slots.acquire(JOB, CANCELLED);
     assertThat(slots.free()).isEqualTo(1);
   }
 
@@ -80,7 +80,7 @@ class CopySlotsTest {
   void aLimitThatIsSetLaterFreesTheSlotUntilItIsRemoved() throws Exception {
     AtomicBoolean limited = new AtomicBoolean();
     CopySlots slots = new CopySlots(1, 3, job -> limited.get());
-    slots.begin(JOB, CANCELLED);
+    slots.acquire(JOB, CANCELLED);
     assertThat(slots.free()).isZero();
 
     limited.set(true);

@@ -14,8 +14,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.Traces;
 import io.sealift.security.ticket.TicketVerifier;
 import java.time.Duration;
@@ -45,7 +45,7 @@ class RunningAttemptsTest {
     Reporter reporter =
         new Reporter() {
           @Override
-          public void hint(ReportMessage message) {
+          public void sendBestEffort(ReportMessage message) {
             sent.add(message);
           }
 
@@ -58,11 +58,11 @@ class RunningAttemptsTest {
         new AttemptContext.Dependencies(
             AGENT,
             new TargetDirectives(SOUTH),
-            new TicketVerifier(new SteadyClock()),
+            new TicketVerifier(new MonotonicClock()),
             reporter,
             () -> false),
         new Traces().begin(),
-        new TaskHead(TASK, 1, JOB, SOUTH),
+        new TaskHeader(TASK, 1, JOB, SOUTH),
         new AttemptId("a-" + number),
         StopPolicy.NEVER);
   }
@@ -73,7 +73,7 @@ class RunningAttemptsTest {
     for (int number = 0; number < count; number++) {
       AttemptContext attempt = attempt(number);
       running.started(attempt, Optional.empty(), () -> {});
-      attempt.done(number);
+      attempt.recordProgress(number);
       attempt.check();
     }
 
@@ -136,8 +136,8 @@ class RunningAttemptsTest {
     AttemptContext attempt = hanging(1);
     slots.take(JOB, attempt);
 
-    slots.begin(JOB, StopSignal.NONE);
-    slots.end(JOB, attempt);
+    slots.acquire(JOB, StopSignal.NONE);
+    slots.release(JOB, attempt);
 
     assertThat(slots.free()).isZero();
   }

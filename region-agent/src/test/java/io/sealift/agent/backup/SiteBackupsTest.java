@@ -2,9 +2,9 @@ package io.sealift.agent.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.kms.local.KeyRingPlace;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 class SiteBackupsTest {
   private static final RegionId SOUTH = new RegionId("south");
   @TempDir private Path home;
-  private final RecoveryKey key = RecoveryKey.draw();
-  private final RecoveryKey other = RecoveryKey.draw();
+  private final RecoveryKey key = RecoveryKey.generate();
+  private final RecoveryKey other = RecoveryKey.generate();
   private final List<AgentMessage> sent = new ArrayList<>();
   private RegionKeyRing ring;
   private PinnedRecoveryKey pin;
@@ -47,10 +47,10 @@ class SiteBackupsTest {
   @BeforeEach
   void aSiteThatHasJoined() throws Exception {
     Clock clock = Clock.systemUTC();
-    KnownKeys known = new KnownKeys(SOUTH);
-    ring = new RegionKeyRing(KeyRingPlace.in(home), known, clock, clock, new SecureRandom());
+    KeyDirectiveTracker known = new KeyDirectiveTracker(SOUTH);
+    ring = new RegionKeyRing(KeyRingLocation.in(home), known, clock, clock, new SecureRandom());
     ring.create(new RandomIdSource());
-    known.heard(
+    known.apply(
         new DirectiveMessage.KeyRingAccepted(
             SOUTH,
             Optional.of(ring.check().ringId()),
@@ -73,7 +73,7 @@ class SiteBackupsTest {
   }
 
   private AgentMessage lastAfter(ViewMessage message) {
-    backups.heard(message);
+    backups.onMessage(message);
     backups.check();
     return sent.get(sent.size() - 1);
   }
@@ -105,9 +105,9 @@ class SiteBackupsTest {
     assertThat(
             KeyRingCopy.of(
                     StrictJson.read(content, BackupContents.class).files(),
-                    KeyRingPlace.in(home.resolve("new")))
+                    KeyRingLocation.in(home.resolve("new")))
                 .keys())
-        .isEqualTo(KeyRingCopy.read(ring.place()).keys());
+        .isEqualTo(KeyRingCopy.read(ring.location()).keys());
   }
 
   @Test

@@ -6,13 +6,13 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
 import io.sealift.operations.doctor.RecentLog;
-import io.sealift.operations.doctor.Redaction;
+import io.sealift.operations.doctor.SecretRedactor;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.message.AwayPeriod;
 import io.sealift.protocol.message.AwayPeriod.Cause;
 import io.sealift.protocol.message.CheckResult;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.ViewMessage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a site reports, what that costs, and what it remembers. */
-class DiagnosisSenderTest implements DiagnosisSender.Patient {
+class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   @TempDir Path work;
   private final List<SiteDiagnosed> sent = new ArrayList<>();
   private Instant now = Instant.parse("2026-03-01T12:00:00Z");
@@ -37,7 +37,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
   private boolean isFull;
   private boolean hasFault = true;
   private int networkChecks;
-  private Notebook notebook;
+  private DiagnosticStateStore notebook;
   private DiagnosisSender sender;
 
   @Override
@@ -69,7 +69,9 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
   @BeforeEach
   void start() {
     log = new RecentLog();
-    notebook = new Notebook(Optional.of(work.resolve("notes")), log, Redaction::new, () -> now);
+    notebook =
+        new DiagnosticStateStore(
+            Optional.of(work.resolve("notes")), log, SecretRedactor::new, () -> now);
     sender =
         new DiagnosisSender(
             new AgentName(new RegionId("south"), new AgentId("agent-a")), this, notebook);
@@ -88,7 +90,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     assertThat(sent).hasSize(1);
     isFull = true;
     assertThat(after(1).checks()).allMatch(CheckResult::hasFailed);
-    sender.heard(new ViewMessage.DiagnosisWanted(7));
+    sender.onMessage(new ViewMessage.DiagnosisWanted(7));
     assertThat(after(0).request()).isEqualTo(7);
     after(600);
     assertThat(sent).hasSize(3);
@@ -104,7 +106,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     }
     assertThat(StrictJson.bytes(sent).length + networkChecks * 24_000).isLessThan(3_000_000);
     for (int request = 1; request < 500; request++) {
-      sender.heard(new ViewMessage.DiagnosisWanted(request));
+      sender.onMessage(new ViewMessage.DiagnosisWanted(request));
       after(0);
     }
     assertThat(after(0).request()).as("requests have a budget of their own").isBetween(50L, 100L);
@@ -120,7 +122,8 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     isCutOff = false;
     assertThat(after(30).absences())
         .containsExactly(
-            new AwayPeriod(Cause.LINK_DOWN, cut, now, Optional.of(new Quotation("unknown name"))));
+            new AwayPeriod(
+                Cause.LINK_DOWN, cut, now, Optional.of(new UntrustedText("unknown name"))));
   }
 
   @Test
@@ -152,7 +155,7 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     assertThat(after(0).absences())
         .containsExactly(new AwayPeriod(cause, end, now, Optional.empty()));
     assertThat(after(0).log())
-        .extracting(Quotation::text)
+        .extracting(UntrustedText::text)
         .containsExactly("before token=[hidden]", "after");
     assertThat(work.resolve("notes")).content().doesNotContain("PLANTED");
   }
@@ -174,6 +177,6 @@ class DiagnosisSenderTest implements DiagnosisSender.Patient {
     Files.delete(work);
     log.add("disk lost");
     notebook.save();
-    assertThat(after(0).log()).containsExactly(new Quotation("disk lost"));
+    assertThat(after(0).log()).containsExactly(new UntrustedText("disk lost"));
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.agent.envelope;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SealId;
@@ -71,10 +71,11 @@ public final class FuzzedEnvelopes {
   }
 
   public static byte[] validPatchTable() {
-    Blocks blocks = new Blocks(SHAPE, 0, BitSet.valueOf(new byte[] {5}));
+    BlockSet blocks = new BlockSet(SHAPE, 0, BitSet.valueOf(new byte[] {5}));
     byte[] hashes = new byte[2 * BlockHash.LENGTH];
     Arrays.fill(hashes, (byte) 1);
-    PatchHead.Place unit = PatchHead.Place.at(PatchHead.length(SHAPE, 0), blocks, 100);
+    PatchHead.WindowLocation unit =
+        PatchHead.WindowLocation.at(PatchHead.length(SHAPE, 0), blocks, 100);
     return new PatchHead(new BlockHashes(blocks, hashes), List.of(unit)).table();
   }
 

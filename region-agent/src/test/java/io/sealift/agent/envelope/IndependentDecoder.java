@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.sealift.blocks.disk.Frames;
+import io.sealift.blocks.disk.BlockCompression;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -85,7 +85,8 @@ final class IndependentDecoder {
       int plainLength = (int) Math.min(blockSize, size - onDisk * blockSize);
       byte[] plain = Arrays.copyOf(frame, plainLength);
       require(
-          length == plainLength || Frames.decompress(frame, length, plain, plainLength), "zstd");
+          length == plainLength || BlockCompression.decompress(frame, length, plain, plainLength),
+          "zstd");
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(plain);
       require(Arrays.equals(hash, Arrays.copyOfRange(table, entry + 20, entry + 52)), "hash");
       blocks.put(block, plain);

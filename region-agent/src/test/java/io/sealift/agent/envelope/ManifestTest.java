@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
@@ -122,7 +122,7 @@ class ManifestTest {
       long plain = geometry.segmentLength(segment);
       hashes.add(
           DiskHashes.Segment.of(
-              new BlockHashes(new Blocks(geometry, segment, blocks(0)), new byte[32])));
+              new BlockHashes(new BlockSet(geometry, segment, blocks(0)), new byte[32])));
       receipts.add(
           new SegmentReceipt(
               segment,

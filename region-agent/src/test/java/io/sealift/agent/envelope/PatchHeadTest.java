@@ -37,7 +37,7 @@ class PatchHeadTest {
     assertThat(head.hashes().blocks().numbers()).containsExactly(0, 1, 3);
     assertThat(head.units()).extracting(unit -> unit.blocks().bitmap()).containsExactly("80", "50");
     assertThat(head.units())
-        .extracting(PatchHead.Place::range)
+        .extracting(PatchHead.WindowLocation::range)
         .containsExactly(
             new ByteRange(start, start + 116), new ByteRange(start + 116, start + 332));
     assertThat(head.table()).isEqualTo(table(100, 200, 0, -1));

@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
@@ -90,7 +90,7 @@ final class SealedSegments {
           sealer.seal(block, frame, frame.length, sealed);
           body.writeBytes(sealed);
         });
-    SegmentSealer.Ends ends = sealer.finish(new AttemptId("a-1"));
+    SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
     ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
     return new SealedFile(
         file.put(ends.head()).put(body.toByteArray()).put(ends.padding()).array(), ends.receipt());
@@ -101,7 +101,7 @@ final class SealedSegments {
     blocks.stream()
         .forEach(
             block -> all.writeBytes(Hashes.newSha256().digest(plain(context, segment, block))));
-    return new BlockHashes(new Blocks(context.geometry(), segment, blocks), all.toByteArray());
+    return new BlockHashes(new BlockSet(context.geometry(), segment, blocks), all.toByteArray());
   }
 
   static SegmentHead head(DataKey key, SealedFile file) throws EnvelopeException {

@@ -6,8 +6,8 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SealId;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import java.util.Optional;
 
 /** The answers of a source's control port, for the fuzzer. */
@@ -35,7 +35,7 @@ public final class FuzzedSource {
   /** Returns the body as a refusal with a code. */
   public static FailureException refusal(String body) {
     FailureException refusal = SourceClient.refused(AGENT, 422, body);
-    assertThat(refusal.getMessage()).matches(ForeignText::isPrintable);
+    assertThat(refusal.getMessage()).matches(TextSanitizer::isPrintable);
     return refusal;
   }
 }

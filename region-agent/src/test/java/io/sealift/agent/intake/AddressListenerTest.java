@@ -62,7 +62,7 @@ class AddressListenerTest {
 
   @Test
   void anAgentStaysAliveWithoutFurtherRecords() {
-    listener.heard(new AgentAddress(agent, false));
+    listener.onDirective(new AgentAddress(agent, false));
 
     refreshAfter(Duration.ofDays(30));
 
@@ -71,8 +71,8 @@ class AddressListenerTest {
 
   @Test
   void aSilentAgentIsOnlyAskedForAWhile() {
-    listener.heard(new AgentAddress(agent, false));
-    listener.heard(new AgentAddress(agent, true));
+    listener.onDirective(new AgentAddress(agent, false));
+    listener.onDirective(new AgentAddress(agent, true));
 
     refreshAfter(Duration.ofSeconds(1));
     assertThat(sources.live(NORTH)).isEmpty();
@@ -84,7 +84,7 @@ class AddressListenerTest {
   @Test
   void aTombstoneRemovesTheAgentForGood() {
     AgentAddress address = new AgentAddress(agent, false);
-    listener.heard(address);
+    listener.onDirective(address);
 
     listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, address.key(), null));
     refreshAfter(Duration.ofSeconds(1));
@@ -94,7 +94,7 @@ class AddressListenerTest {
 
   @Test
   void theAgentsOfARemovedRegionDoNotReturnWithItsName() {
-    listener.heard(new AgentAddress(agent, false));
+    listener.onDirective(new AgentAddress(agent, false));
     now = now.plusSeconds(1);
 
     listener.handle(new ConsumerRecord<>(Topics.DIRECTIVES, 0, 0, "removed/north", new byte[1]));

@@ -7,17 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.store.StoreAdmission;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
-import io.sealift.net.kafka.AgentListener;
+import io.sealift.net.kafka.AgentRegistrationListener;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.CoordinatorTime;
 import io.sealift.security.ticket.TicketVerifier;
@@ -46,15 +46,16 @@ class BadRecordTest {
           + "\"jobId\":\"j-1\",\"region\":\"south\"},\"snapshots\":[\"s-1\"]}";
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
-  private final AgentListener agents =
-      new AgentListener(new AgentRegistry(), InstantSource.system(), InstantSource.system());
+  private final AgentRegistrationListener agents =
+      new AgentRegistrationListener(
+          new AgentRegistry(), InstantSource.system(), InstantSource.system());
   private final TargetDirectives directives = new TargetDirectives(SOUTH);
   private final DirectiveListener control =
       new DirectiveListener(
-          new TicketVerifier(new SteadyClock()),
+          new TicketVerifier(new MonotonicClock()),
           directives,
           new StoreAdmission(SOUTH, STORE),
-          new KnownKeys(new RegionId("south")),
+          new KeyDirectiveTracker(new RegionId("south")),
           new CoordinatorTime(InstantSource.system(), InstantSource.system()),
           InstantSource.system());
   private final TaskReader tasks = new TaskReader(SOUTH, meters);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.sealift.agent.attempt.TargetDirectives;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.store.StoreAdmission;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.model.digest.DiskDigest;
@@ -20,7 +20,7 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.ticket.CoordinatorTime;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
@@ -39,10 +39,10 @@ import org.junit.jupiter.api.Test;
 /** How ticket keys and rights come and go by records of the directives topic. */
 class DirectiveListenerTest {
   private static final RegionId SOUTH = new RegionId("south");
-  private static final Right ACCESS_KEY = Right.accessKey("ak-1");
+  private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
-  private final TicketVerifier tickets = new TicketVerifier(new SteadyClock());
+  private final TicketVerifier tickets = new TicketVerifier(new MonotonicClock());
   private final TicketSigner signer = new TicketSigner("c1");
   private final String ticket =
       signer.sign(
@@ -54,7 +54,7 @@ class DirectiveListenerTest {
               Set.of(ACCESS_KEY),
               Instant.now().plusSeconds(600)));
   private final TargetDirectives directives = new TargetDirectives(SOUTH);
-  private final KnownKeys keys = new KnownKeys(SOUTH);
+  private final KeyDirectiveTracker keys = new KeyDirectiveTracker(SOUTH);
   private final DirectiveListener listener =
       new DirectiveListener(
           tickets,

@@ -13,7 +13,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.WrappedKey;
@@ -254,8 +254,8 @@ public abstract class KmsContract extends KeyWrapperContract {
       AccountId account,
       String description,
       Optional<Integer> deletionDays) {
-    TaskHead head =
-        new TaskHead(
+    TaskHeader head =
+        new TaskHeader(
             new TaskId(TaskId.PREFIX + new RandomIdSource().next()),
             1,
             new CopyJobId("j-1"),

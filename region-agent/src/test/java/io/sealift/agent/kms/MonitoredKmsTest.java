@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("gate")
 class MonitoredKmsTest extends KmsContract {
-  private static final KeyWork WORK =
-      new KeyWork(
+  private static final KeyAuditContext WORK =
+      new KeyAuditContext(
           "prepare-target",
           Optional.of(OWNER),
           Optional.of(new CopyJobId("j-1")),
@@ -64,7 +64,7 @@ class MonitoredKmsTest extends KmsContract {
     return monitored(kms, pauses::add);
   }
 
-  private Kms monitored(Kms kms, MonitoredKms.Pause pause) {
+  private Kms monitored(Kms kms, MonitoredKms.Sleeper pause) {
     AuditTrail trail =
         new AuditTrail(
             new AuditTrail.Destinations(lines::add),

@@ -13,9 +13,9 @@ import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.LinkProbe;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ class LinkProbesTest {
             now,
             Optional.empty(),
             Optional.empty());
-    agents.heard(agent, now);
+    agents.recordRegistration(agent, now);
     return agent;
   }
 
@@ -87,7 +87,7 @@ class LinkProbesTest {
                         agent.region(),
                         agent.certificateSha256(),
                         agent.blockEndpoint(),
-                        problem.map(Quotation::new),
+                        problem.map(UntrustedText::new),
                         0,
                         Optional.empty());
                   },
@@ -143,6 +143,6 @@ class LinkProbesTest {
     LinkProbe probe = PortProbe.of(heard(NORTH, 1, 1), true);
 
     assertThat(probe.address()).hasToString("127.0.0.1:1");
-    assertThat(probe.problem()).contains(new Quotation("connection refused"));
+    assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.agent.pull;
 
-import io.sealift.agent.attempt.LinkConnections;
+import io.sealift.agent.attempt.LinkConnectionScaler;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -11,8 +11,8 @@ public final class PretendedLinks {
   private PretendedLinks() {}
 
   /** From now on, copies from this region use as many connections as possible. */
-  public static void makeLong(Links links, RegionId region) {
-    LinkConnections link = links.from(region).connections();
+  public static void makeLong(InboundLinks links, RegionId region) {
+    LinkConnectionScaler link = links.from(region).connections();
     AttemptId attempt = new AttemptId("a-1");
     link.begin(new CopyJobId("j-1"), attempt, 0);
     // The next measurement takes hours, so no test sees its result.
@@ -24,7 +24,7 @@ public final class PretendedLinks {
    * From now on, each attempt uses one connection, unless the link has a round trip already. On a
    * busy machine, even loopback looks long.
    */
-  public static void makeShort(Links links, RegionId region) {
+  public static void makeShort(InboundLinks links, RegionId region) {
     links.from(region).connections().arrived(0, 0, 0);
   }
 }

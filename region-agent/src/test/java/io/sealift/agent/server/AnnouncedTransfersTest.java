@@ -3,13 +3,13 @@ package io.sealift.agent.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sealift.agent.server.AnnouncedTransfers.Announced;
+import io.sealift.agent.server.AnnouncedTransfers.AnnouncedTransfer;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.telemetry.Traces;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
@@ -25,7 +25,7 @@ class AnnouncedTransfersTest {
   private void announce(String id, String account) throws HttpRefusalException {
     transfers.add(
         id,
-        new Announced(
+        new AnnouncedTransfer(
             GET,
             new TransferTicket.Download(
                 new AccountId(account),
@@ -36,7 +36,7 @@ class AnnouncedTransfersTest {
                 Instant.EPOCH),
             () -> {},
             new byte[32],
-            Transfer.FULL,
+            TransferMode.FULL,
             new Traces().begin()));
   }
 

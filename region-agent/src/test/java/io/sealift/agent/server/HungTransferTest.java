@@ -13,7 +13,7 @@ class HungTransferTest {
     Semaphore disk = new Semaphore(0);
     Runnable hung = disk::acquireUninterruptibly;
     CountDownLatch next = new CountDownLatch(1);
-    try (TransferThreads threads = new TransferThreads(1)) {
+    try (FairTransferExecutor threads = new FairTransferExecutor(1)) {
       threads.execute("host", hung);
       threads.execute("host", next::countDown);
 

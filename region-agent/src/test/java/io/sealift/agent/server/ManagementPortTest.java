@@ -23,7 +23,7 @@ class ManagementPortTest {
   private static final String HERE = "127.0.0.1";
   private static final String THERE = "127.0.0.2";
 
-  private final Vertx vertx = HttpPort.newVertx();
+  private final Vertx vertx = AgentHttpServer.newVertx();
   private final Telemetry telemetry = new Telemetry();
   private final HttpClient http = HttpClient.newHttpClient();
   private Optional<String> wanted = Optional.of(HERE);
@@ -70,7 +70,7 @@ class ManagementPortTest {
 
   private void assertMoves(ManagementPort port, String from, String to) throws Exception {
     wanted = Optional.of(to);
-    port.follow();
+    port.rebindIfMoved();
 
     assertThat(ask(to, port)).isEqualTo(200);
     assertThatThrownBy(() -> ask(from, port)).isInstanceOf(ConnectException.class);
@@ -80,7 +80,7 @@ class ManagementPortTest {
   void itStaysWhereItIsWhileThereIsNoAddress() throws Exception {
     try (ManagementPort port = open()) {
       wanted = Optional.empty();
-      port.follow();
+      port.rebindIfMoved();
 
       assertThat(ask(HERE, port)).isEqualTo(200);
     }

@@ -8,7 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.telemetry.Traces;
 import io.sealift.security.ticket.TransferTicket;
 import java.time.Instant;
@@ -34,8 +34,8 @@ class ReadSessionsTest {
             Instant.EPOCH);
     sessions.add(
         "one",
-        new AnnouncedTransfers.Announced(
-            "", ticket, StopSignal.NONE, key, Transfer.FULL, new Traces().begin()));
+        new AnnouncedTransfers.AnnouncedTransfer(
+            "", ticket, StopSignal.NONE, key, TransferMode.FULL, new Traces().begin()));
   }
 
   private static ReadRequest request(long number) {

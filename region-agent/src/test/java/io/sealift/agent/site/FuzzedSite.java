@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi;
-import io.sealift.protocol.view.HostKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
@@ -20,10 +20,10 @@ import java.util.Optional;
 public final class FuzzedSite {
   private static final RegionId NORTH = new RegionId("north");
   private static final SnapshotId SNAPSHOT = new SnapshotId("s-1");
-  private static final HostKey HOST = TestViews.host("web");
-  private static final HostApi.ImageChoice ALL =
-      new HostApi.ImageChoice(Optional.empty(), Optional.empty());
-  private static final ViewMessage.SharedText WEB =
+  private static final HostAccessKey HOST = TestViews.host("web");
+  private static final HostApi.ImageSelector ALL =
+      new HostApi.ImageSelector(Optional.empty(), Optional.empty());
+  private static final ViewMessage.ImageWithReaders WEB =
       TestViews.image("web", SNAPSHOT, DiskDigest.of(new byte[32]), Optional.empty());
   private static final ViewMessage.ViewPage PAGE = TestViews.page(7, List.of(HOST), List.of(), WEB);
   private static final HostAccess SERVING = serving();
@@ -58,11 +58,11 @@ public final class FuzzedSite {
     assertThat(assembler.assemble()).isPresent();
     assembler.add(message);
     Optional<SiteView> view = assembler.assemble();
-    for (HostKey key : page.accessKeys()) {
+    for (HostAccessKey key : page.accessKeys()) {
       List<SignedImage> readable =
           page.images().stream()
               .filter(text -> text.readers().contains(key.account()))
-              .map(ViewMessage.SharedText::image)
+              .map(ViewMessage.ImageWithReaders::image)
               .toList();
       view.ifPresent(whole -> assertThat(whole.find(key, ALL)).isSubsetOf(readable));
     }
@@ -71,7 +71,7 @@ public final class FuzzedSite {
 
   /** Reads a snapshot by an image with this text. A malformed image must not hold back its page. */
   public static DiskDigest image(String text) {
-    var image = new ViewMessage.SharedText(WEB.readers(), new SignedImage(text, ""));
+    var image = new ViewMessage.ImageWithReaders(WEB.readers(), new SignedImage(text, ""));
     return view(TestViews.page(7, List.of(HOST), List.of(), image))
         .orElseThrow()
         .requireReadable(HOST, SNAPSHOT);
@@ -81,10 +81,10 @@ public final class FuzzedSite {
     return HostProof.of(TestViews.HOST, NORTH, SERVING.greet("ab").challenge()).text();
   }
 
-  public static Optional<HostKey> proof(String text) {
+  public static Optional<HostAccessKey> proof(String text) {
     Optional<HostProof> proof = HostProof.parse(text);
     proof.ifPresent(parsed -> assertThat(parsed.text()).isEqualTo(text));
-    Optional<HostKey> key = proof.map(SERVING::authenticate);
+    Optional<HostAccessKey> key = proof.map(SERVING::authenticate);
     if (key.isPresent()) {
       // Base64 has several spellings for the end of a signature.
       assertThat(text).startsWith(validProof().substring(0, validProof().length() - 3));
@@ -92,7 +92,7 @@ public final class FuzzedSite {
     return key;
   }
 
-  public static HostApi.SiteImages find(HostApi.ImageChoice choice) {
+  public static HostApi.SiteImages find(HostApi.ImageSelector choice) {
     return SERVING.find(HOST, choice);
   }
 }

@@ -8,17 +8,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskKey;
-import io.sealift.protocol.view.HostApi.ImageChoice;
+import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.SignedImage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.security.signature.AccessKey;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class HostAccessTest extends WithHostService {
 
     assertThat(read()).isEqualTo(DIGEST);
     steady = steady.plusSeconds(40);
-    isRefused(Reason.EXPIRED_ACCESS_KEY, this::read);
+    isRefused(RefusalReason.EXPIRED_ACCESS_KEY, this::read);
   }
 
   @Test
@@ -55,7 +55,7 @@ class HostAccessTest extends WithHostService {
     assertThat(read()).isEqualTo(DIGEST);
     steady = steady.plusSeconds(1);
     assertThat(access.alone()).isPresent();
-    isRefused(Reason.UNAVAILABLE, this::read);
+    isRefused(RefusalReason.UNAVAILABLE, this::read);
   }
 
   @Test
@@ -67,11 +67,11 @@ class HostAccessTest extends WithHostService {
     steady = steady.plusSeconds(25);
     assertThat(access.alone()).isEmpty();
     steady = steady.plusSeconds(34);
-    assertThat(access.find(caller(), ALL).alone()).contains(new HostApi.Alone(NOON));
+    assertThat(access.find(caller(), ALL).alone()).contains(new HostApi.OfflineStatus(NOON));
     assertThat(access.secondsAlone()).isEqualTo(59);
     steady = steady.plusSeconds(1);
-    isRefused(Reason.UNAVAILABLE, this::read);
-    time.heard(NOON.plusSeconds(60), NOON.plusSeconds(60));
+    isRefused(RefusalReason.UNAVAILABLE, this::read);
+    time.recordAnnouncement(NOON.plusSeconds(60), NOON.plusSeconds(60));
     assertThat(read()).isEqualTo(DIGEST);
   }
 
@@ -82,11 +82,11 @@ class HostAccessTest extends WithHostService {
     maxOffline = Optional.of(3_600L);
     apply(1, KEYS, IMAGES);
     restart();
-    Runnable hear = () -> time.heard(NOON, NOON);
+    Runnable hear = () -> time.recordAnnouncement(NOON, NOON);
     Runnable catchUp = service.listener(answer -> {})::caughtUp;
 
     (hearsFirst ? hear : catchUp).run();
-    isRefused(Reason.UNAVAILABLE, this::read);
+    isRefused(RefusalReason.UNAVAILABLE, this::read);
     (hearsFirst ? catchUp : hear).run();
     assertThat(read()).isEqualTo(DIGEST);
   }
@@ -99,21 +99,23 @@ class HostAccessTest extends WithHostService {
     HostProof proof = proof(HOST);
 
     isRefused(
-        Reason.UNKNOWN_ACCESS_KEY,
+        RefusalReason.UNKNOWN_ACCESS_KEY,
         () -> access.authenticate(proof(new AccessKey(HOST.id(), "wrong"))));
     isRefused(
-        Reason.UNKNOWN_ACCESS_KEY,
+        RefusalReason.UNKNOWN_ACCESS_KEY,
         () -> access.authenticate(HostProof.of(HOST, new RegionId("south"), proof.challenge())));
-    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(beforeRestart));
-    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(HostProof.of(HOST, NORTH, "x")));
+    isRefused(RefusalReason.UNAUTHENTICATED, () -> access.authenticate(beforeRestart));
+    isRefused(
+        RefusalReason.UNAUTHENTICATED, () -> access.authenticate(HostProof.of(HOST, NORTH, "x")));
     steady = steady.plus(Duration.ofMinutes(30));
-    isRefused(Reason.UNAUTHENTICATED, () -> access.authenticate(proof));
+    isRefused(RefusalReason.UNAUTHENTICATED, () -> access.authenticate(proof));
   }
 
   @Test
   void aSnapshotIsReadThroughAnyImageThatAllowsIt() {
-    SharedText refused =
-        TestViews.image("db", DISK, DIGEST, Optional.of(Refusal.of(Reason.KEY_DISABLED, "")));
+    ImageWithReaders refused =
+        TestViews.image(
+            "db", DISK, DIGEST, Optional.of(Refusal.of(RefusalReason.KEY_DISABLED, "")));
     ViewPage images = TestViews.page(1, List.of(), List.of(), refused, WEB);
 
     apply(1, KEYS, images);
@@ -122,16 +124,16 @@ class HostAccessTest extends WithHostService {
             access
                 .find(
                     caller(),
-                    new ImageChoice(Optional.empty(), Optional.of(new ImageId("m-olddb"))))
+                    new ImageSelector(Optional.empty(), Optional.of(new ImageId("m-olddb"))))
                 .images())
         .containsExactly(refused.image());
     assertThat(
-            access.find(caller(), new ImageChoice(Optional.of("web"), Optional.empty())).images())
+            access.find(caller(), new ImageSelector(Optional.of("web"), Optional.empty())).images())
         .containsExactly(WEB.image());
     apply(2, keys(TestViews.host("db")), images);
-    isRefused(Reason.KEY_DISABLED, this::read);
+    isRefused(RefusalReason.KEY_DISABLED, this::read);
     apply(3, keys(TestViews.key(HOST, new AccountId("other"), Optional.empty())), images);
-    isRefused(Reason.NO_SUCH_SNAPSHOT, this::read);
+    isRefused(RefusalReason.NO_SUCH_SNAPSHOT, this::read);
     assertThat(access.find(caller(), ALL).images()).isEmpty();
   }
 
@@ -157,21 +159,21 @@ class HostAccessTest extends WithHostService {
         keys.create(caller(), new NewDiskKey(id, ACME, "web", "service"), TRACE).wrapped();
 
     isRefused(
-        Reason.MALFORMED_CIPHERTEXT,
+        RefusalReason.MALFORMED_CIPHERTEXT,
         () -> keys.unwrap(access.authenticate(proof(other)), disk, TRACE));
     isRefused(
-        Reason.MALFORMED_CIPHERTEXT,
+        RefusalReason.MALFORMED_CIPHERTEXT,
         () ->
             keys.unwrap(
                 caller(), new DiskKey(new UUID(0, 2), ACME, "web", disk.wrappedKey()), TRACE));
     isRefused(
-        Reason.OUT_OF_SCOPE,
+        RefusalReason.OUT_OF_SCOPE,
         () -> keys.unwrap(caller(), new DiskKey(id, ACME, "db", disk.wrappedKey()), TRACE));
     isRefused(
-        Reason.OUT_OF_SCOPE,
+        RefusalReason.OUT_OF_SCOPE,
         () -> keys.create(caller(), new NewDiskKey(id, ACME, "db", "service"), TRACE));
     isRefused(
-        Reason.INVALID,
+        RefusalReason.INVALID,
         () -> keys.create(caller(), new NewDiskKey(id, ACME, "web", "default"), TRACE));
   }
 
@@ -179,7 +181,10 @@ class HostAccessTest extends WithHostService {
   void anImageThatNeedsANewerReleaseIsFoundButNotRead() {
     var newer =
         new SignedImage("{\"needsRelease\":\"99.0.0\"," + WEB.image().text().substring(1), "");
-    apply(1, KEYS, TestViews.page(1, List.of(), List.of(), new SharedText(List.of(ACME), newer)));
+    apply(
+        1,
+        KEYS,
+        TestViews.page(1, List.of(), List.of(), new ImageWithReaders(List.of(ACME), newer)));
 
     assertThat(access.find(caller(), ALL).images()).containsExactly(newer);
     assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");

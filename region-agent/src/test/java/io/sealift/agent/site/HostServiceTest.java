@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.sealift.model.StoreId;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.KeyDescription;
@@ -15,7 +15,7 @@ import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class HostServiceTest extends WithHostService {
   @Test
   void beforeTheFirstViewHostsMustWait() {
     assertThat(lastReport().viewId()).isEmpty();
-    isRefused(Reason.UNAVAILABLE, this::read);
+    isRefused(RefusalReason.UNAVAILABLE, this::read);
   }
 
   @Test
@@ -52,7 +52,7 @@ class HostServiceTest extends WithHostService {
 
     assertThat(read()).isEqualTo(DIGEST);
     assertThat(access.greet("ab").isOf(NORTH, lastReport().publicKey())).isTrue();
-    assertThat(access.alone()).contains(new HostApi.Alone(NOON));
+    assertThat(access.alone()).contains(new HostApi.OfflineStatus(NOON));
     HostDiskKeys diskKeys = new HostDiskKeys(access, ring.keyService());
     assertThat(diskKeys.unwrap(caller(), made.wrapped(), TRACE).passphrase())
         .isEqualTo(made.passphrase());
@@ -71,7 +71,7 @@ class HostServiceTest extends WithHostService {
 
     assertThat(ring.keyService().list()).isEqualTo(before);
     assertThat(known.ring().mayRotate()).isFalse();
-    assertThat(time.certain()).isEqualTo(Instant.EPOCH);
+    assertThat(time.lowerBound()).isEqualTo(Instant.EPOCH);
   }
 
   @ParameterizedTest
@@ -159,7 +159,7 @@ class HostServiceTest extends WithHostService {
     send(2, IMAGES);
     service.joined();
 
-    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
     assertThat(lastReport().viewId()).contains("view-1");
     await().until(() -> lastReport().unsavedViewId().equals(Optional.of("view-2")));
     Files.delete(obstacle);
@@ -176,7 +176,7 @@ class HostServiceTest extends WithHostService {
     TestViews.send(service.listener(answer -> {}), TestViews.head(2, maxOffline, narrower, IMAGES));
     assertThat(read()).isEqualTo(DIGEST);
     TestViews.send(service.listener(answer -> {}), narrower);
-    isRefused(Reason.NO_SUCH_SNAPSHOT, this::read);
+    isRefused(RefusalReason.NO_SUCH_SNAPSHOT, this::read);
   }
 
   @Test
@@ -184,7 +184,7 @@ class HostServiceTest extends WithHostService {
     apply(5, IMAGES);
 
     send(4, KEYS, IMAGES);
-    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
     TestViews.send(
         service.listener(answer -> {}),
         new ViewMessage.ViewHead(
@@ -202,7 +202,7 @@ class HostServiceTest extends WithHostService {
     restart();
 
     send(2, KEYS, IMAGES);
-    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
+    isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
     send(3, IMAGES);
     service.listener(answer -> {}).caughtUp();
     assertThat(access.view().orElseThrow().head().state().position().revision()).isEqualTo(3);
@@ -210,7 +210,7 @@ class HostServiceTest extends WithHostService {
 
   @Test
   void malformedRecordsAndALostTopicLeaveTheView() {
-    SharedText broken = new SharedText(List.of(ACME), new SignedImage("{}", ""));
+    ImageWithReaders broken = new ImageWithReaders(List.of(ACME), new SignedImage("{}", ""));
     apply(1, KEYS, TestViews.page(1, List.of(), List.of(), broken, WEB));
 
     service
@@ -243,8 +243,8 @@ class HostServiceTest extends WithHostService {
     sendInSecondTerm(1, 4);
     sendInSecondTerm(0, 5);
 
-    isRefused(Reason.UNKNOWN_ACCESS_KEY, this::read);
-    assertThat(service.seen().map(SignedPosition::position))
+    isRefused(RefusalReason.UNKNOWN_ACCESS_KEY, this::read);
+    assertThat(service.servedPosition().map(SignedPosition::position))
         .contains(new JournalPosition(1, "first", 5));
   }
 

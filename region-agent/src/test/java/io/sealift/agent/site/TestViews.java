@@ -10,18 +10,18 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.SignedPosition;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.security.signature.AccessKey;
@@ -45,18 +45,18 @@ public final class TestViews {
 
   private TestViews() {}
 
-  public static HostKey key(
+  public static HostAccessKey key(
       AccessKey key, AccountId account, Optional<Instant> expiresAt, String... scope) {
-    return new HostKey(
+    return new HostAccessKey(
         key.id(), account, HostProof.publicKeyOf(key.secret()), List.of(scope), expiresAt, "auto");
   }
 
-  public static HostKey host(String... scope) {
+  public static HostAccessKey host(String... scope) {
     return key(HOST, ACME, Optional.empty(), scope);
   }
 
   /** Its id is {@code m-NAME}, and it replaces {@code m-oldNAME}. */
-  public static SharedText image(
+  public static ImageWithReaders image(
       String name, SnapshotId snapshot, DiskDigest digest, Optional<Refusal> refusal) {
     ImageJson image =
         ImageJsonBuilder.builder()
@@ -66,7 +66,7 @@ public final class TestViews {
             .sharedWith(List.of())
             .name(name)
             .version(1)
-            .status(Open.of(ImageStatus.AVAILABLE))
+            .status(OpenEnum.of(ImageStatus.AVAILABLE))
             .disks(List.of(new ImageJson.ImageDisk(snapshot, 1, 1, digest)))
             .tags(Map.of())
             .createdAt(Instant.EPOCH)
@@ -75,18 +75,18 @@ public final class TestViews {
         new SiteImage(
             image,
             List.of(),
-            new Open<>("RELEASED"),
+            new OpenEnum<>("RELEASED"),
             true,
             Optional.empty(),
             List.of(),
             Optional.empty(),
             List.of(new ImageId("m-old" + name)),
             refusal);
-    return new SharedText(List.of(ACME), SignedImage.of(site, COORDINATOR));
+    return new ImageWithReaders(List.of(ACME), SignedImage.of(site, COORDINATOR));
   }
 
   public static ViewPage page(
-      int number, List<HostKey> accessKeys, List<KeyJson> keys, SharedText... images) {
+      int number, List<HostAccessKey> accessKeys, List<KeyJson> keys, ImageWithReaders... images) {
     String id = Hashes.sha256Hex(StrictJson.bytes(List.of(accessKeys, keys, List.of(images))));
     return new ViewPage(number, id, accessKeys, keys, List.of(images));
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.sealift.agent.kms.local.KeyRingPlace;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.AgentId;
@@ -18,14 +18,14 @@ import io.sealift.model.StoreId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.net.dial.AgentPorts;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.view.HostApi.ImageChoice;
-import io.sealift.protocol.view.HostKey;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostProof;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.telemetry.Traces;
 import io.sealift.security.signature.AccessKey;
@@ -50,10 +50,10 @@ abstract class WithHostService {
   static final Instant NOON = Instant.parse("2026-01-02T12:00:00Z");
   static final SnapshotId DISK = new SnapshotId("s-1");
   static final DiskDigest DIGEST = DiskDigest.of(new byte[32]);
-  static final SharedText WEB = TestViews.image("web", DISK, DIGEST, Optional.empty());
+  static final ImageWithReaders WEB = TestViews.image("web", DISK, DIGEST, Optional.empty());
   static final ViewPage IMAGES = TestViews.page(1, List.of(), List.of(), WEB);
   static final ViewPage KEYS = keys(TestViews.host());
-  static final ImageChoice ALL = new ImageChoice(Optional.empty(), Optional.empty());
+  static final ImageSelector ALL = new ImageSelector(Optional.empty(), Optional.empty());
   static final TraceParent TRACE = new Traces().begin();
 
   @TempDir Path directory;
@@ -63,7 +63,7 @@ abstract class WithHostService {
   StoreId store = new StoreId("st-1");
   String agent = "agent-1";
   Optional<Long> maxOffline = Optional.empty();
-  KnownKeys known;
+  KeyDirectiveTracker known;
   RegionKeyRing ring;
   CoordinatorTime time;
   HostAccess access;
@@ -81,14 +81,14 @@ abstract class WithHostService {
   }
 
   final boolean start() throws Exception {
-    known = new KnownKeys(NORTH);
+    known = new KeyDirectiveTracker(NORTH);
     time = new CoordinatorTime(() -> NOON.plus(Duration.ofDays(4_000)), () -> steady);
     ring =
         new RegionKeyRing(
-            KeyRingPlace.in(directory.resolve("keys")),
+            KeyRingLocation.in(directory.resolve("keys")),
             known,
             time::now,
-            time::certain,
+            time::lowerBound,
             new SecureRandom());
     access = new HostAccess(NORTH, time, () -> steady);
     var owner =
@@ -111,13 +111,13 @@ abstract class WithHostService {
   }
 
   void join() throws Exception {
-    time.heard(NOON, NOON);
+    time.recordAnnouncement(NOON, NOON);
     LoneKms.create(ring, NORTH, known, new RandomIdSource());
     service.joined();
     service.listener(answer -> {}).caughtUp();
   }
 
-  static ViewPage keys(HostKey... keys) {
+  static ViewPage keys(HostAccessKey... keys) {
     return TestViews.page(0, List.of(keys), List.of());
   }
 
@@ -141,7 +141,7 @@ abstract class WithHostService {
     return HostProof.of(key, NORTH, access.greet("ab").challenge());
   }
 
-  HostKey caller() {
+  HostAccessKey caller() {
     return access.authenticate(proof(HOST));
   }
 
@@ -149,7 +149,7 @@ abstract class WithHostService {
     return access.requireReadable(caller(), DISK);
   }
 
-  static void isRefused(Reason reason, ThrowingCallable call) {
+  static void isRefused(RefusalReason reason, ThrowingCallable call) {
     assertThatExceptionOfType(RefusedException.class)
         .isThrownBy(call)
         .satisfies(refused -> assertThat(refused.refusal().reason()).isEqualTo(reason));

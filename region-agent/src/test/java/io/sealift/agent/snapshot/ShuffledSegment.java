@@ -6,9 +6,9 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.store.AttemptFile;
+import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.CheckedBlock;
-import io.sealift.blocks.disk.Frames;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SealId;
@@ -71,8 +71,8 @@ public final class ShuffledSegment {
 
   private byte[] frame(int block) {
     byte[] plain = disk.block(0, block);
-    byte[] frame = new byte[Frames.bufferBytes(BLOCK)];
-    int length = Frames.compress(plain, plain.length, frame);
+    byte[] frame = new byte[BlockCompression.bufferBytes(BLOCK)];
+    int length = BlockCompression.compress(plain, plain.length, frame);
     return length < plain.length ? Arrays.copyOf(frame, length) : plain;
   }
 
@@ -86,7 +86,7 @@ public final class ShuffledSegment {
         sealer.seal(block, frame, frame.length, sealed);
         frames.writeBytes(sealed);
       }
-      SegmentSealer.Ends ends = sealer.finish(new AttemptId("a-1"));
+      SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-1"));
       return ByteBuffer.allocate((int) ends.receipt().storedBytes())
           .put(ends.head())
           .put(frames.toByteArray())

@@ -164,8 +164,8 @@ public abstract class SegmentStoreContract {
     assertThat(parts(10))
         .singleElement()
         .satisfies(part -> assertThat(part).hasContent("finished"));
-    assertThat(store.spare().otherParts(SNAPSHOT, new SegmentFileName(1, ATTEMPT))).isEmpty();
-    store.spare().deleteParts(SNAPSHOT, 1);
+    assertThat(store.cache().otherParts(SNAPSHOT, new SegmentFileName(1, ATTEMPT))).isEmpty();
+    store.cache().deleteParts(SNAPSHOT, 1);
     assertThat(parts(1)).isEmpty();
     assertThat(parts(10)).hasSize(1);
   }
@@ -175,7 +175,7 @@ public abstract class SegmentStoreContract {
     store.prepare(SNAPSHOT);
     try (AttemptFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
       file.write(ByteBuffer.wrap(bytes("head")), 0);
-      store.spare().deleteParts(SNAPSHOT, 0);
+      store.cache().deleteParts(SNAPSHOT, 0);
       file.write(ByteBuffer.wrap(bytes("body")), 4);
       file.complete();
     }
@@ -215,12 +215,12 @@ public abstract class SegmentStoreContract {
 
   private List<Path> parts(int segment) {
     return store
-        .spare()
+        .cache()
         .otherParts(SNAPSHOT, new SegmentFileName(segment, new AttemptId("a-next")));
   }
 
   private Path patch(SnapshotId newer, String older) throws IOException {
-    return Files.write(store.spare().patch(newer, 0, older), bytes("patch"));
+    return Files.write(store.cache().patch(newer, 0, older), bytes("patch"));
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.sealift.agent.testing;
 
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.local.KeyRingPlace;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.model.IdSource;
@@ -23,29 +23,31 @@ public final class LoneKms {
   public static LocalKms open(
       Path directory, RegionId region, InstantSource clock, IdSource ids, SecureRandom random)
       throws KmsException {
-    KnownKeys known = new KnownKeys(region);
-    RegionKeyRing ring = new RegionKeyRing(KeyRingPlace.in(directory), known, clock, clock, random);
+    KeyDirectiveTracker known = new KeyDirectiveTracker(region);
+    RegionKeyRing ring =
+        new RegionKeyRing(KeyRingLocation.in(directory), known, clock, clock, random);
     create(ring, region, known, ids);
     return new LocalKms(ring, clock, random);
   }
 
   /** The same for any place. */
-  public static RegionKeyRing ring(KeyRingPlace place, RegionId region, InstantSource clock)
+  public static RegionKeyRing ring(KeyRingLocation place, RegionId region, InstantSource clock)
       throws KmsException {
-    KnownKeys known = new KnownKeys(region);
+    KeyDirectiveTracker known = new KeyDirectiveTracker(region);
     RegionKeyRing ring = new RegionKeyRing(place, known, clock, clock, new SecureRandom());
-    ring.moveIn();
+    ring.migrateToBucket();
     create(ring, region, known, new RandomIdSource());
     ring.check();
     return ring;
   }
 
   /** Creates the ring, and accepts it as a coordinator would. */
-  public static void create(RegionKeyRing ring, RegionId region, KnownKeys known, IdSource ids)
+  public static void create(
+      RegionKeyRing ring, RegionId region, KeyDirectiveTracker known, IdSource ids)
       throws KmsException {
     ring.create(ids);
     var id = Optional.of(ring.check().ringId());
-    known.heard(
+    known.apply(
         new KeyRingAccepted(region, id, Optional.empty(), true, false, true, List.of(), false));
   }
 }

@@ -79,7 +79,8 @@ abstract class BlockReceiverContract {
         List.of(new ByteRange(10, 20), new ByteRange(20, 21), new ByteRange(500_000, 1_500_000));
     try (FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 0, 0)) {
       for (int i = 0; i < 2; i++) {
-        BlockClient.Pull pull = new BlockClient.Pull(TransferFixture.PATH, parts, fixture.ticket());
+        BlockClient.RangeRequest pull =
+            new BlockClient.RangeRequest(TransferFixture.PATH, parts, fixture.ticket());
         try (SegmentBody body =
             fixture.client.pull(fixture.sourceAt(proxy.endpoint()), pull, StopSignal.NONE)) {
           for (ByteRange part : parts) {
@@ -103,7 +104,8 @@ abstract class BlockReceiverContract {
             () ->
                 fixture.client.pull(
                     fixture.source,
-                    new BlockClient.Pull(TransferFixture.PATH, List.of(tooLong), fixture.ticket()),
+                    new BlockClient.RangeRequest(
+                        TransferFixture.PATH, List.of(tooLong), fixture.ticket()),
                     StopSignal.NONE))
         .hasMessageContaining("range ends after the segment's end");
   }
@@ -213,7 +215,7 @@ abstract class BlockReceiverContract {
             () ->
                 fixture.client.pull(
                     fixture.source,
-                    new BlockClient.Pull(
+                    new BlockClient.RangeRequest(
                         "/v1/segments/s-2/2", List.of(new ByteRange(0, 1)), ticket),
                     StopSignal.NONE))
         .isInstanceOfSatisfying(

@@ -38,7 +38,8 @@ class PatchRequestTest {
   @Test
   void aPatchLeavesBySendfileSoSlowReadersTakeNoMemory() throws Exception {
     ByteRange all = new ByteRange(0, fixture.content.length);
-    BlockClient.Pull pull = new BlockClient.Pull(PATCH, List.of(all), fixture.ticket());
+    BlockClient.RangeRequest pull =
+        new BlockClient.RangeRequest(PATCH, List.of(all), fixture.ticket());
     try (SegmentBody slow = fixture.client.pull(fixture.source, pull, StopSignal.NONE);
         SegmentBody fast = fixture.client.pull(fixture.source, pull, StopSignal.NONE)) {
       for (SegmentBody body : List.of(fast, slow)) {

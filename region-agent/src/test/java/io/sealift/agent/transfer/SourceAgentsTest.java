@@ -30,7 +30,7 @@ class SourceAgentsTest {
   private final SourceAgents sources = new SourceAgents(agents, () -> now);
 
   private void heard(String id) {
-    agents.heard(
+    agents.recordRegistration(
         new AgentRegistered(
             new AgentId(id),
             REGION,
@@ -60,7 +60,7 @@ class SourceAgentsTest {
   /** Only the agent "good" answers. */
   private String call() throws FailureException {
     asked.clear();
-    return sources.first(
+    return sources.callAny(
         REGION,
         StopSignal.NONE,
         agent -> {

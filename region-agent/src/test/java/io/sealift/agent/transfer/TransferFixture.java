@@ -1,8 +1,8 @@
 package io.sealift.agent.transfer;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.BlockServer;
-import io.sealift.agent.server.HttpPort;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.file.FileStore;
@@ -23,7 +23,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.ticket.TicketSigner;
 import io.sealift.security.ticket.TicketVerifier;
@@ -55,10 +55,10 @@ final class TransferFixture implements AutoCloseable {
   /** The steady time of the server. */
   volatile Instant now = clock.instant();
 
-  final Vertx vertx = HttpPort.newVertx();
+  final Vertx vertx = AgentHttpServer.newVertx();
   final SimpleMeterRegistry meters = new SimpleMeterRegistry();
   final TicketSigner signer = new TicketSigner("k1");
-  final TicketVerifier verifier = new TicketVerifier(new SteadyClock());
+  final TicketVerifier verifier = new TicketVerifier(new MonotonicClock());
   final AgentRegistry agents = new AgentRegistry();
   final AgentSigner puller = new AgentSigner(new AgentId("puller"), verifier);
   final AgentSigner sourceSigner = new AgentSigner(new AgentId("source"), verifier);
@@ -85,7 +85,7 @@ final class TransferFixture implements AutoCloseable {
     server =
         new BlockServer(
             vertx,
-            new TicketGate(
+            new TicketAuthorizer(
                 NORTH, verifier, new AgentAuthenticator(agents, verifier, () -> now), sourceSigner),
             new BlockServer.Content(
                 segments,
@@ -106,7 +106,8 @@ final class TransferFixture implements AutoCloseable {
   }
 
   void register(String agentId, RegionId region, AgentSigner agentSigner) {
-    agents.heard(registration(agentId, region, agentSigner, new Endpoint("127.0.0.1", 1)), now);
+    agents.recordRegistration(
+        registration(agentId, region, agentSigner, new Endpoint("127.0.0.1", 1)), now);
   }
 
   /** The source, as reached through a proxy. */
@@ -165,8 +166,9 @@ final class TransferFixture implements AutoCloseable {
         expires);
   }
 
-  static BlockClient.Pull wanted(long firstByte, String ticket) {
-    return new BlockClient.Pull(PATH, List.of(new ByteRange(firstByte, CONTENT_LENGTH)), ticket);
+  static BlockClient.RangeRequest wanted(long firstByte, String ticket) {
+    return new BlockClient.RangeRequest(
+        PATH, List.of(new ByteRange(firstByte, CONTENT_LENGTH)), ticket);
   }
 
   double bytes(String path) {

@@ -1,6 +1,6 @@
 package io.sealift.benchmark;
 
-import io.sealift.benchmark.measure.Group;
+import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.report.JsonReport;
 import io.sealift.benchmark.report.Machine;
 import io.sealift.benchmark.report.TextTable;
@@ -57,11 +57,11 @@ public final class Bench implements Callable<Integer> {
               out.println(TextTable.of(group));
               out.flush();
             });
-    List<Group> groups = run.measure();
+    List<ResultGroup> groups = run.measure();
     if (options.json != null) {
       JsonReport.write(options.json, machine, groups);
     }
-    boolean met = groups.stream().allMatch(Group::isMet);
+    boolean met = groups.stream().allMatch(ResultGroup::isMet);
     out.println(met ? "every requirement that was measured is met" : "a requirement is missed");
     out.flush();
     return met ? 0 : 1;

@@ -1,7 +1,7 @@
 package io.sealift.benchmark;
 
 import io.sealift.benchmark.measure.Case;
-import io.sealift.benchmark.peer.Peer;
+import io.sealift.benchmark.peer.BaselineCopyTool;
 import io.sealift.benchmark.product.UserCommands;
 import io.sealift.benchmark.scale.ClusterSize;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ final class BenchOptions {
   private static final long GIB = 1L << 30;
 
   /** Where the images are stored. */
-  enum Place {
+  enum StorageMedium {
     MEMORY,
     DISK
   }
@@ -61,7 +61,7 @@ final class BenchOptions {
       split = ",",
       paramLabel = "PLACE",
       description = "Where to store the images: memory, disk. Default: both.")
-  List<Place> places = List.of();
+  List<StorageMedium> places = List.of();
 
   @Option(
       names = "--dir",
@@ -156,13 +156,15 @@ final class BenchOptions {
   }
 
   /** Whether to measure images in this place. A quick run uses only one place. */
-  boolean wants(Place place) {
-    return places.isEmpty() ? !quick || place == Place.MEMORY : places.contains(place);
+  boolean wants(StorageMedium place) {
+    return places.isEmpty() ? !quick || place == StorageMedium.MEMORY : places.contains(place);
   }
 
   /** Returns the programs to compare with. */
-  List<Peer> peers() {
-    return Arrays.stream(Peer.values()).filter(peer -> wantsCase(peer.label())).toList();
+  List<BaselineCopyTool> peers() {
+    return Arrays.stream(BaselineCopyTool.values())
+        .filter(peer -> wantsCase(peer.label()))
+        .toList();
   }
 
   List<Case> chosen(List<Case> cases) {

@@ -1,13 +1,13 @@
 package io.sealift.benchmark;
 
 import io.sealift.benchmark.image.ImageMaker;
-import io.sealift.benchmark.measure.Group;
-import io.sealift.benchmark.measure.Rounds;
+import io.sealift.benchmark.measure.InterleavedRunner;
+import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.measure.WorkDirectory;
 import io.sealift.benchmark.product.BenchCluster;
-import io.sealift.benchmark.scale.ScaleRun;
+import io.sealift.benchmark.scale.ScaleBenchmark;
 import io.sealift.benchmark.version.DebianVersion;
-import io.sealift.client.report.Amounts;
+import io.sealift.client.report.QuantityFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,29 +34,31 @@ final class BenchRun {
 
   private final BenchOptions options;
   private final Consumer<String> progress;
-  private final Consumer<Group> done;
-  private final Rounds rounds;
-  private final List<Group> groups = new ArrayList<>();
+  private final Consumer<ResultGroup> done;
+  private final InterleavedRunner rounds;
+  private final List<ResultGroup> groups = new ArrayList<>();
 
-  BenchRun(BenchOptions options, Consumer<String> progress, Consumer<Group> done) {
+  BenchRun(BenchOptions options, Consumer<String> progress, Consumer<ResultGroup> done) {
     this.options = options;
     this.progress = progress;
     this.done = done;
     int count = options.rounds > 0 ? options.rounds : options.quick ? QUICK_ROUNDS : ROUNDS;
     Duration warmUp = options.quick ? QUICK_WARM_UP : WARM_UP;
     Duration budget = options.quick ? QUICK_BUDGET : Duration.ofDays(1);
-    this.rounds = new Rounds(count, options.noWarmUp ? Duration.ZERO : warmUp, budget, progress);
+    this.rounds =
+        new InterleavedRunner(count, options.noWarmUp ? Duration.ZERO : warmUp, budget, progress);
   }
 
-  List<Group> measure() throws IOException, InterruptedException {
+  List<ResultGroup> measure() throws IOException, InterruptedException {
     boolean inMemory =
-        options.wants(BenchOptions.Place.MEMORY) && Files.isWritable(options.memoryDirectory);
+        options.wants(BenchOptions.StorageMedium.MEMORY)
+            && Files.isWritable(options.memoryDirectory);
     Path disk = options.directory.toAbsolutePath();
     if (options.wantsImages() && inMemory) {
-      measureIn(BenchOptions.Place.MEMORY, options.memoryDirectory);
+      measureIn(BenchOptions.StorageMedium.MEMORY, options.memoryDirectory);
     }
-    if (options.wantsImages() && (options.wants(BenchOptions.Place.DISK) || !inMemory)) {
-      measureIn(BenchOptions.Place.DISK, disk);
+    if (options.wantsImages() && (options.wants(BenchOptions.StorageMedium.DISK) || !inMemory)) {
+      measureIn(BenchOptions.StorageMedium.DISK, disk);
     }
     Path fastest = inMemory ? options.memoryDirectory : disk;
     if (options.wants(BenchOptions.DEBIAN)
@@ -64,7 +66,7 @@ final class BenchRun {
         || options.wantsLargeVersion()) {
       measureDebian(fastest, inMemory);
     }
-    ServeRun serve = new ServeRun(options, fastest, progress, this::add);
+    ImageServeBenchmark serve = new ImageServeBenchmark(options, fastest, progress, this::add);
     if (options.wants(BenchOptions.NBD)) {
       serve.reads(rounds, inMemory);
     }
@@ -72,7 +74,7 @@ final class BenchRun {
       serve.boot();
     }
     if (options.wantsScale()) {
-      new ScaleRun(options.clusterSize(), progress).measure(disk, this::add);
+      new ScaleBenchmark(options.clusterSize(), progress).measure(disk, this::add);
     }
     return groups;
   }
@@ -86,19 +88,19 @@ final class BenchRun {
           Files.createDirectories(kept == null ? work.resolve("disks") : kept.toAbsolutePath());
       Optional<String> skipReason = createDisks(disks);
       if (skipReason.isPresent()) {
-        add(Group.skipped("Debian disks", skipReason.get()));
+        add(ResultGroup.skipped("Debian disks", skipReason.get()));
         return;
       }
       if (options.wants(BenchOptions.DEBIAN)) {
-        new DebianRun(rounds, disks, work, inMemory).measure(this::add);
+        new DebianDiskBenchmark(rounds, disks, work, inMemory).measure(this::add);
       }
       if (options.wants(BenchOptions.VERSIONS)) {
-        new VersionRun(options, rounds, progress).measure(disks, work, this::add);
+        new DeltaTransferBenchmark(options, rounds, progress).measure(disks, work, this::add);
       }
       if (options.wantsLargeVersion()) {
         try (WorkDirectory onDisk = new WorkDirectory(options.directory.toAbsolutePath())) {
-          new LargeVersionRun(disks, onDisk.path(), progress)
-              .measure(options.firstSize(LargeVersionRun.DATA_BYTES), this::add);
+          new LargeVersionBenchmark(disks, onDisk.path(), progress)
+              .measure(options.firstSize(LargeVersionBenchmark.DATA_BYTES), this::add);
         }
       }
     }
@@ -121,14 +123,15 @@ final class BenchRun {
     return missing;
   }
 
-  private void measureIn(BenchOptions.Place place, Path parent)
+  private void measureIn(BenchOptions.StorageMedium place, Path parent)
       throws IOException, InterruptedException {
     try (WorkDirectory directory = new WorkDirectory(parent);
         BenchCluster cluster = BenchCluster.start(directory.path().resolve("cluster"))) {
       Path work = directory.path();
-      ImageRun run = new ImageRun(options, rounds, place, work, cluster);
+      ImageTransferBenchmark run =
+          new ImageTransferBenchmark(options, rounds, place, work, cluster);
       for (long bytes : options.imageSizes()) {
-        String size = Amounts.bytes(bytes);
+        String size = QuantityFormat.bytes(bytes);
         if (work.toFile().getUsableSpace() < SPACE_FACTOR * bytes) {
           progress.accept("not enough space in %s for images of %s".formatted(parent, size));
           continue;
@@ -140,7 +143,7 @@ final class BenchRun {
     }
   }
 
-  private void add(Group group) {
+  private void add(ResultGroup group) {
     groups.add(group);
     done.accept(group);
   }

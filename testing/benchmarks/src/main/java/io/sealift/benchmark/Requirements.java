@@ -83,7 +83,7 @@ final class Requirements {
   /** Processor time of AES-GCM without AVX, divided by that of the native code. */
   static final double CIPHER_TO_NATIVE = 3;
 
-  /** Traffic of a version, divided by its {@link EarlierShare}. */
+  /** Traffic of a version, divided by its {@link TrafficBaseline}. */
   static final double TO_EARLIER_TRAFFIC = 1.05;
 
   private Requirements() {}
@@ -91,10 +91,13 @@ final class Requirements {
   /** The requirements for versions of a Debian disk, over a link of 100 Mbit/s. */
   static List<Requirement> versions() {
     return List.of(
-        new Requirement.Sent(DebianVersion.OLDER.copiedBy(VersionRun.PRODUCT), FIRST_COPY_SHARE),
-        new Requirement.Limit(VersionRun.STORED, true, 42),
-        EarlierShare.SLIGHTLY.goalOf(DebianVersion.SLIGHTLY.copiedBy(VersionRun.PRODUCT)),
-        EarlierShare.ADDED.goalOf(DebianVersion.ADDED.copiedBy(VersionRun.PRODUCT)),
-        EarlierShare.REBUILT.goalOf(DebianVersion.REBUILT.copiedBy(VersionRun.PRODUCT)));
+        new Requirement.TrafficLimit(
+            DebianVersion.OLDER.copiedBy(DeltaTransferBenchmark.PRODUCT), FIRST_COPY_SHARE),
+        new Requirement.Limit(DeltaTransferBenchmark.STORED, true, 42),
+        TrafficBaseline.SLIGHTLY.goalOf(
+            DebianVersion.SLIGHTLY.copiedBy(DeltaTransferBenchmark.PRODUCT)),
+        TrafficBaseline.ADDED.goalOf(DebianVersion.ADDED.copiedBy(DeltaTransferBenchmark.PRODUCT)),
+        TrafficBaseline.REBUILT.goalOf(
+            DebianVersion.REBUILT.copiedBy(DeltaTransferBenchmark.PRODUCT)));
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.benchmark.peer.Peer;
+import io.sealift.benchmark.peer.BaselineCopyTool;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +12,7 @@ class BenchOptionsTest {
     BenchOptions options = new BenchOptions();
     options.only = List.of("SOCAT");
 
-    assertThat(options.peers()).containsExactly(Peer.SOCAT, Peer.OPENSSL);
+    assertThat(options.peers()).containsExactly(BaselineCopyTool.SOCAT, BaselineCopyTool.OPENSSL);
   }
 
   @Test

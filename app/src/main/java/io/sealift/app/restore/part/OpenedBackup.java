@@ -1,8 +1,8 @@
 package io.sealift.app.restore.part;
 
-import io.sealift.client.report.Advised;
+import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.coordinator.backup.HeadOfficeBackup;
-import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.backup.SavedKeyRings;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -20,13 +20,16 @@ import java.util.Optional;
 
 /** A backup of the head office that was read to its end, and is neither damaged nor forged. */
 public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, BackupParts parts) {
-  /** Reads, decrypts and verifies a backup file.
- * @throws IOException if the file is damaged, needs another key, or contains only a key ring */
+  /**
+   * Reads, decrypts and verifies a backup file.
+   *
+   * @throws IOException if the file is damaged, needs another key, or contains only a key ring
+   */
   public static OpenedBackup of(Path file, RecoveryKey key) throws IOException {
     SealedBackup sealed = SealedBackup.read(file);
     Optional<RegionId> region = sealed.label().region();
     if (region.isPresent()) {
-      throw new Advised.IoFailure(
+      throw new FailureWithRemedy.IoFailure(
           "%s: has only the key ring of region %s, and is no backup of the head office"
               .formatted(file, region.get()),
           Remedy.of(
@@ -54,9 +57,9 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
     return parts.parts().getOrDefault(name, new BackupContents(Map.of()));
   }
 
-  public RecoveryFile recovery() throws IOException {
+  public PublicRecoveryKeyFile recovery() throws IOException {
     return PeerJson.read(
-        part(HeadOfficeBackup.PART).bytes(HeadOfficeBackup.RECOVERY), RecoveryFile.class);
+        part(HeadOfficeBackup.PART).bytes(HeadOfficeBackup.RECOVERY), PublicRecoveryKeyFile.class);
   }
 
   /** Opens the records of the journal. */

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.AccountApi;
@@ -76,9 +76,11 @@ public abstract class AccessKeyAction extends ClientCommand {
         String repeats = each.repeats().map("; the same build as "::concat).orElse("");
         note(
             "  %s, %s%s"
-                .formatted(each.version(), Amounts.age(each.importedAt(), Instant.now()), repeats));
+                .formatted(
+                    each.version(), QuantityFormat.age(each.importedAt(), Instant.now()), repeats));
       }
-      // Skip re-imports of an existing build, because withdrawing one would also withdraw the genuine original.
+      // Skip re-imports of an existing build, because withdrawing one would also withdraw the
+      // genuine original.
       Object[] builds =
           imported.stream()
               .filter(each -> each.repeats().isEmpty())
@@ -101,11 +103,11 @@ public abstract class AccessKeyAction extends ClientCommand {
   }
 
   final String account() throws CommandFailure {
-    return PathSteps.require("ACCOUNT", accountId);
+    return UrlPathIds.require("ACCOUNT", accountId);
   }
 
   final String key() throws CommandFailure {
-    return PathSteps.require("KEY", accessKeyId);
+    return UrlPathIds.require("KEY", accessKeyId);
   }
 
   final void done(Object result, Map<String, Object> behind) {
@@ -124,7 +126,10 @@ public abstract class AccessKeyAction extends ClientCommand {
                     "the account %s has no access key %s".formatted(accountId, accessKeyId)));
   }
 
-  /** Returns the regions that the access key is limited to; empty means all. Call it before deleting the key. */
+  /**
+   * Returns the regions that the access key is limited to; empty means all. Call it before deleting
+   * the key.
+   */
   final List<RegionId> scope(ApiClient client) throws IOException, InterruptedException {
     try {
       return listed(client).scope().map(AccessScopeJson::regions).orElse(List.of());
@@ -136,6 +141,7 @@ public abstract class AccessKeyAction extends ClientCommand {
 
   final Map<String, Object> sitesBehind(List<RegionId> scope) throws InterruptedException {
     String consequence = "may still accept access key " + accessKeyId;
-    return sites().behind(region -> scope.isEmpty() || scope.contains(region), consequence);
+    return sites()
+        .warnOfLaggingSites(region -> scope.isEmpty() || scope.contains(region), consequence);
   }
 }

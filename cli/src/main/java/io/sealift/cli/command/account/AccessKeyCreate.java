@@ -1,7 +1,7 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.PathSteps;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -54,7 +54,7 @@ public final class AccessKeyCreate extends ClientCommand {
   private List<String> images = List.of();
 
   @Mixin private ExpiryOption expiry = new ExpiryOption();
-  @Mixin private ProducerFiles producer = new ProducerFiles();
+  @Mixin private KafkaProducerFiles producer = new KafkaProducerFiles();
 
   @Option(
       names = "--description",
@@ -64,13 +64,13 @@ public final class AccessKeyCreate extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String account = PathSteps.require("ACCOUNT", accountId);
+    String account = UrlPathIds.require("ACCOUNT", accountId);
     if (allow == null && !(regions.isEmpty() && images.isEmpty())) {
       throw CommandFailure.usage("--region and --image need --allow pull, push or seed");
     }
     List<RegionId> ids = new ArrayList<>();
     for (String region : regions) {
-      ids.add(Regions.id("--region", region));
+      ids.add(RegionResolver.id("--region", region));
     }
     AccessKeyRequest request =
         new AccessKeyRequest(
@@ -85,7 +85,10 @@ public final class AccessKeyCreate extends ClientCommand {
     sites().await();
   }
 
-  /** Omits an empty list from a request. The API rejects empty lists, and treats an absent one as no limit. */
+  /**
+   * Omits an empty list from a request. The API rejects empty lists, and treats an absent one as no
+   * limit.
+   */
   static <T> Optional<List<T>> unlessEmpty(List<T> items) {
     return items.isEmpty() ? Optional.empty() : Optional.of(items);
   }

@@ -10,7 +10,7 @@ import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
             + " new login is shown only once. Administrators only.")
 public final class AccessKeyRotate extends AccessKeyAction {
   @Mixin private ExpiryOption expiry = new ExpiryOption();
-  @Mixin private ProducerFiles producer = new ProducerFiles();
+  @Mixin private KafkaProducerFiles producer = new KafkaProducerFiles();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
@@ -78,7 +78,8 @@ public final class AccessKeyRotate extends AccessKeyAction {
   /** Refuses a scope with unknown parts, because the new key would get more rights without them. */
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
     for (KeyPermission known : KeyPermission.values()) {
-      AccessScopeJson same = new AccessScopeJson(Open.of(known), scope.regions(), scope.images());
+      AccessScopeJson same =
+          new AccessScopeJson(OpenEnum.of(known), scope.regions(), scope.images());
       if (Objects.equals(ApiJson.tree(same), ApiJson.tree(scope))) {
         return known;
       }

@@ -33,7 +33,7 @@ public final class AccountCreate extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException {
     NewAccessKey made =
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role)));
-    printout.result(made, NewLogin.print(made, client.settings(), printout, notes()));
+    printout.result(made, LoginPrinter.print(made, client.settings(), printout, notes()));
     sites().await();
   }
 }

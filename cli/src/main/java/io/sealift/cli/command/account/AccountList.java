@@ -1,10 +1,10 @@
 package io.sealift.cli.command.account;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.AccountJson;
@@ -40,7 +40,10 @@ public final class AccountList extends ClientCommand {
     for (AccountJson account : accounts) {
       String id = account.accountId().value();
       accountRows.add(
-          List.of(id, Wording.constant(account.role()), Amounts.age(account.createdAt(), now)));
+          List.of(
+              id,
+              DisplayText.constant(account.role()),
+              QuantityFormat.age(account.createdAt(), now)));
       account.accessKeys().forEach(key -> keyRows.add(row(id, key, now)));
     }
     printout.result(Map.of("accounts", accounts));
@@ -55,22 +58,24 @@ public final class AccountList extends ClientCommand {
         account,
         key.accessKeyId(),
         key.scope()
-                .map(Wording::scope)
+                .map(DisplayText::scope)
                 .orElse(key.kafka().orElse(false) ? "all, with Kafka" : "all")
             + (key.enabled() ? "" : " (disabled)"),
-        key.expiresAt().map(at -> Wording.expiry(at, now)).orElse("never"),
+        key.expiresAt().map(at -> DisplayText.expiry(at, now)).orElse("never"),
         key.lastUsedAt().map(at -> lastUse(at, now)).orElse("never"),
         key.description().orElse("-"));
   }
 
   /** Formats an access key's last use, which the cluster records at most once an hour. */
   private static String lastUse(Instant at, Instant now) {
-    return Duration.between(at, now).toHours() < 1 ? "last hour" : Amounts.age(at, now);
+    return Duration.between(at, now).toHours() < 1 ? "last hour" : QuantityFormat.age(at, now);
   }
 
-/** Lists all accounts, or only the given one.
- * @throws CommandFailure with {@code NOT_FOUND} if the given account does not exist
- */
+  /**
+   * Lists all accounts, or only the given one.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if the given account does not exist
+   */
   public static List<AccountJson> accounts(ApiClient client, Optional<String> accountId)
       throws IOException, InterruptedException, CommandFailure {
     List<AccountJson> accounts =

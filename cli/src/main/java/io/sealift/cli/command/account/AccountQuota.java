@@ -1,12 +1,12 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.argument.PathSteps;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.QuotaRequest;
 import io.sealift.protocol.api.AccountApi.StorageUsage;
@@ -44,9 +44,9 @@ public final class AccountQuota extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    PathSteps.require("ACCOUNT", accountId);
-    String region = named == null ? Regions.choose(client, Optional.empty()) : named;
-    PathSteps.require("--region", region);
+    UrlPathIds.require("ACCOUNT", accountId);
+    String region = named == null ? RegionResolver.choose(client, Optional.empty()) : named;
+    UrlPathIds.require("--region", region);
     if (size.equals("none")) {
       client.call(AccountApi.REMOVE_QUOTA.of(accountId, region));
       printout.result(Map.of("accountId", accountId), Map.of("region", region));
@@ -62,15 +62,15 @@ public final class AccountQuota extends ClientCommand {
         "account %s uses %s of %s in region %s%s"
             .formatted(
                 accountId,
-                Amounts.bytes(stored),
-                Amounts.bytes(bytes),
+                QuantityFormat.bytes(stored),
+                QuantityFormat.bytes(bytes),
                 region,
                 stored < bytes ? "" : "; its images stay, but it can store nothing more"));
   }
 
   private long bytes() throws CommandFailure {
     try {
-      return size.equals("0") ? 0 : new ByteCount().convert(size);
+      return size.equals("0") ? 0 : new ByteCountConverter().convert(size);
     } catch (TypeConversionException e) {
       throw CommandFailure.usage("SIZE must be a size such as 500G, or 0, or none", e);
     }

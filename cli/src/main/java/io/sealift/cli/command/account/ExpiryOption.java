@@ -1,6 +1,6 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.TimeArgument;
+import io.sealift.cli.argument.DurationArgument;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +12,14 @@ final class ExpiryOption {
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      converter = Lifetime.class,
+      converter = LifetimeConverter.class,
       description = "The new key stops working after this time, as 12h or 90d.")
   private @Nullable Duration lifetime;
 
-  static final class Lifetime implements ITypeConverter<Duration> {
+  static final class LifetimeConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-      return TimeArgument.parse(text, 1, 3650);
+      return DurationArgument.parse(text, 1, 3650);
     }
   }
 

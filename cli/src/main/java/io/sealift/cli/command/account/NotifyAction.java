@@ -1,6 +1,6 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -26,7 +26,7 @@ public final class NotifyAction extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    printout.result(client.call(route.of(PathSteps.require("ID", id))));
+    printout.result(client.call(route.of(UrlPathIds.require("ID", id))));
     printout.line(result + " " + id);
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -17,7 +17,7 @@ public final class ResourceGroupDelete extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String id = PathSteps.require("GROUP", groupId);
+    String id = UrlPathIds.require("GROUP", groupId);
     printout.result(client.call(AccountApi.DELETE_RESOURCE_GROUP.of(id)));
     printout.line("deleted " + groupId);
   }

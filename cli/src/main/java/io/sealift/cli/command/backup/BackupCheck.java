@@ -2,13 +2,13 @@ package io.sealift.cli.command.backup;
 
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
 import io.sealift.client.StoredBackups;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.BackupApi;
@@ -42,7 +42,7 @@ public final class BackupCheck extends ClientCommand {
     List<String> row() {
       return List.of(
           region.map(RegionId::value).orElse(MachineBackupJson.HEAD_OFFICE),
-          lastAt.map(at -> Amounts.age(at, Instant.now())).orElse("never"),
+          lastAt.map(at -> QuantityFormat.age(at, Instant.now())).orElse("never"),
           failure.orElse("opens"));
     }
   }
@@ -52,7 +52,7 @@ public final class BackupCheck extends ClientCommand {
     RecoveryKey key = recoveryKey.require(input());
     // Users run this right after the set-up, when the first backups are still on their way.
     BackupApi.BackupsJson status =
-        BackupWait.settled(
+        BackupWaiter.settled(
             client,
             machine ->
                 machine.lastAt().isEmpty()
@@ -88,10 +88,10 @@ public final class BackupCheck extends ClientCommand {
     } catch (IOException e) {
       // An outage says nothing about the backup.
       if (e instanceof NoCoordinatorException
-          || (e instanceof RestFailure answer && !answer.isDecision())) {
+          || (e instanceof RestFailure answer && !answer.isFinalRefusal())) {
         throw e;
       }
-      failure = Optional.of(CommandFailures.message(e));
+      failure = Optional.of(CommandErrorHandler.message(e));
     }
     return new Checked(machine.region(), last.map(BackupFileJson::storedAt), failure);
   }

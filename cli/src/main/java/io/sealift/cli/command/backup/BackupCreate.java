@@ -1,7 +1,7 @@
 package io.sealift.cli.command.backup;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.api.BackupApi;
@@ -24,7 +24,7 @@ public final class BackupCreate extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException {
     client.call(BackupApi.CREATE_BACKUP);
     BackupApi.BackupsJson backups =
-        BackupWait.settled(client, machine -> machine.state().is(BackupState.PENDING));
+        BackupWaiter.settled(client, machine -> machine.state().is(BackupState.PENDING));
     printout.result(backups);
     BackupTable.print(backups, printout);
     backups
@@ -34,7 +34,7 @@ public final class BackupCreate extends ClientCommand {
         .ifPresent(file -> printout.line("The head office's last backup is " + file));
     for (MachineBackupJson machine : backups.machines()) {
       if (!machine.state().is(BackupState.SAFE) && !machine.state().is(BackupState.LOCAL)) {
-        CommandFailures.print(
+        CommandErrorHandler.print(
             err(),
             "the backup of %s is not safe: %s"
                 .formatted(machine.machine(), machine.reason().orElse("")));

@@ -2,7 +2,7 @@ package io.sealift.cli.command.backup;
 
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.StoredBackups;
 import io.sealift.client.report.CommandFailure;
@@ -16,7 +16,10 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code backup new-key}: generates a recovery key locally, and sends its public key to the cluster. */
+/**
+ * {@code backup new-key}: generates a recovery key locally, and sends its public key to the
+ * cluster.
+ */
 @Command(
     name = "new-key",
     description = {
@@ -41,7 +44,7 @@ public final class BackupNewKey extends ClientCommand {
                   "HOST",
                   "--new-recovery-key"));
     }
-    RecoveryKey key = RecoveryKey.draw();
+    RecoveryKey key = RecoveryKey.generate();
     RecoveryKeys keys =
         old.isPresent()
             ? StoredBackups.of(client, old.get())
@@ -49,7 +52,8 @@ public final class BackupNewKey extends ClientCommand {
                 .keys()
                 .replacing(old.get(), key)
             : RecoveryKeys.of(key);
-    // Print the key before sending it, because the request can succeed although its response is lost.
+    // Print the key before sending it, because the request can succeed although its response is
+    // lost.
     printout.result(
         Map.of("recoveryKey", key.text(), "fingerprint", key.publicHalf().fingerprint()));
     printout.line(key.text());
@@ -60,7 +64,7 @@ public final class BackupNewKey extends ClientCommand {
       client.call(BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(keys, key.headOffice()));
     } catch (IOException e) {
       throw CommandFailure.failed(
-              "the cluster may not have taken this key: " + CommandFailures.message(e), e)
+              "the cluster may not have taken this key: " + CommandErrorHandler.message(e), e)
           .with(Remedy.of("to find out", "backup check", "--recovery-key", "KEYFILE"));
     }
     note(

@@ -1,8 +1,8 @@
 package io.sealift.cli.command.backup;
 
-import io.sealift.cli.terminal.Printout;
-import io.sealift.cli.terminal.Wording;
-import io.sealift.client.report.Amounts;
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import java.time.Instant;
@@ -14,7 +14,7 @@ public final class BackupTable {
 
   private BackupTable() {}
 
-  public static void print(BackupApi.BackupsJson backups, Printout printout) {
+  public static void print(BackupApi.BackupsJson backups, CommandOutput printout) {
 
     printout.table(
         List.of("BACKUP OF", "LAST", "STATE", "ON ANOTHER MACHINE"),
@@ -29,8 +29,8 @@ public final class BackupTable {
             : String.join(", ", places);
     return List.of(
         machine.machine(),
-        machine.lastAt().map(at -> Amounts.age(at, Instant.now())).orElse("never"),
-        Wording.constant(machine.state()),
+        machine.lastAt().map(at -> QuantityFormat.age(at, Instant.now())).orElse("never"),
+        DisplayText.constant(machine.state()),
         places.isEmpty() ? "no" : named);
   }
 }

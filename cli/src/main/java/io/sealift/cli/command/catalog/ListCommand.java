@@ -1,6 +1,6 @@
 package io.sealift.cli.command.catalog;
 
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
@@ -29,16 +29,16 @@ public final class ListCommand extends ClientCommand {
   /** The records in a page of the archive. */
   private static final int ARCHIVE_PAGE = 100;
 
-  private final Listing<?, ?> listing;
+  private final ListDefinition<?, ?> listing;
 
-  public ListCommand(Listing<?, ?> listing) {
+  public ListCommand(ListDefinition<?, ?> listing) {
     this.listing = listing;
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Map<String, String> query = new TreeMap<>();
-    for (Listing.Filter filter : listing.filters()) {
+    for (ListDefinition.Filter filter : listing.filters()) {
       String value =
           spec().commandLine().getParseResult().matchedOptionValue("--" + filter.name(), "");
       if (!value.isEmpty()) {
@@ -48,24 +48,27 @@ public final class ListCommand extends ClientCommand {
     print(listing, client, new ListFilter(query));
   }
 
-  private <A, T> void print(Listing<A, T> shown, ApiClient client, ListFilter selected)
+  private <A, T> void print(ListDefinition<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
-    // The first column of these lists is the account. The archive can be read for only one account at a time.
+    // The first column of these lists is the account. The archive can be read for only one account
+    // at a time.
     boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
     boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
-    Optional<AccountId> overseer = hasAccounts && !isArchive ? overseer(client) : Optional.empty();
+    Optional<AccountId> overseer =
+        hasAccounts && !isArchive ? administratorAccount(client) : Optional.empty();
     ListFilter filter = overseer.isPresent() ? selected.allAccounts() : selected;
     Map<String, String> query = filter.parameters();
     A answer = client.call(shown.route(), filter);
     if (answer instanceof JobsJson first && isArchive) {
-      // The archive rejects requests while others read it, so retry for longer instead of losing the pages read so far.
+      // The archive rejects requests while others read it, so retry for longer instead of losing
+      // the pages read so far.
       JobsJson all = withFurtherPages(client.withTimeout(JobWatcher.TIMEOUT), filter, first);
       answer = shown.route().answer().cast(all);
     }
     List<T> rows = shown.rows().apply(answer);
     if (rows.isEmpty() && query.containsKey(REGION)) {
       // An empty list would hide a mistyped region.
-      Regions.requireKnown(client, query.get(REGION));
+      RegionResolver.requireKnown(client, query.get(REGION));
     }
     boolean hasOthers =
         overseer.isPresent()
@@ -73,16 +76,19 @@ public final class ListCommand extends ClientCommand {
                 .map(shown.columns().get(0).value())
                 .anyMatch(account -> !account.equals(overseer.get()));
     int hidden = hasAccounts && !hasOthers ? 1 : 0;
-    List<Listing.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
+    List<ListDefinition.Column<T>> columns = shown.columns().stream().skip(hidden).toList();
     printout.result(answer);
     printout.table(
-        columns.stream().map(Listing.Column::head).toList(),
+        columns.stream().map(ListDefinition.Column::head).toList(),
         rows.stream()
             .map(row -> columns.stream().map(column -> column.text(row)).toList())
             .toList());
   }
 
-  /** Fetches the remaining pages of archived jobs. The archive caps its page size regardless of the limit. */
+  /**
+   * Fetches the remaining pages of archived jobs. The archive caps its page size regardless of the
+   * limit.
+   */
   private static JobsJson withFurtherPages(ApiClient client, ListFilter filter, JobsJson first)
       throws IOException, InterruptedException {
     String limit = filter.parameters().get(LIMIT);

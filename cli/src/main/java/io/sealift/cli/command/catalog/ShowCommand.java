@@ -3,11 +3,11 @@ package io.sealift.cli.command.catalog;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Details;
+import io.sealift.cli.terminal.DetailView;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
@@ -30,24 +30,28 @@ public final class ShowCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Sites.AtOffice<Record, CommandFailure> atOffice = () -> find(client);
+    SiteRequestRouter.HeadOfficeCall<Record, CommandFailure> atOffice = () -> find(client);
     Record found =
         kind == ObjectFinder.Kind.IMAGE && program().account().isEmpty()
             ? hostSites(client)
                 .askOfficeFirst(object.region(), site -> site.show(object.name()), atOffice)
             : atOffice.ask();
-    Details details;
+    DetailView details;
     if (found instanceof ImageFound image) {
       printout.result(image.image(), Map.of("notice", image.notice()));
-      details = Details.of(image);
+      details = DetailView.of(image);
     } else {
       printout.result(found);
-      details = found instanceof KeyJson key ? Details.of(key) : Details.of((SnapshotJson) found);
+      details =
+          found instanceof KeyJson key ? DetailView.of(key) : DetailView.of((SnapshotJson) found);
     }
     details.lines(Instant.now()).forEach(printout::line);
   }
 
-  /** Looks the object up as the caller first, and only then as its named owner. So an administrator sees a shared image as any recipient does. */
+  /**
+   * Looks the object up as the caller first, and only then as its named owner. So an administrator
+   * sees a shared image as any recipient does.
+   */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {
       return object.find(client, kind).answer();

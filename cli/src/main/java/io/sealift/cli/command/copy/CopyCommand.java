@@ -4,16 +4,16 @@ import io.sealift.cli.argument.FoundObject;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.command.FieldNames;
-import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.command.FieldToOptionMapper;
 import io.sealift.cli.command.JobWatcher;
+import io.sealift.cli.command.JobWatchingCommand;
 import io.sealift.cli.command.StartedCopy;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "copy",
     customSynopsis = "${COMMAND-FULL-NAME} NAME --to=REGION[=KEY][,REGION...] [OPTIONS]")
-public final class CopyCommand extends FollowingCommand {
+public final class CopyCommand extends JobWatchingCommand {
   /** The fields that {@code --json} adds to the coordinator's answer. */
   private record Result(List<Object> targets, Optional<Integer> version, Optional<String> notice) {}
 
@@ -69,8 +69,8 @@ public final class CopyCommand extends FollowingCommand {
     String name = copy.nameFor(original);
     StartedCopy started =
         copy.hasToken()
-            ? StartedCopy.exactly(starting, request)
-            : StartedCopy.joining(starting, request, name);
+            ? StartedCopy.submit(starting, request)
+            : StartedCopy.submitOrJoin(starting, request, name);
     List<Object> targets = new ArrayList<>();
     for (AcceptedTarget target : started.targets()) {
       Optional<CopyJobId> joined = Optional.ofNullable(started.joined().get(target));
@@ -115,7 +115,7 @@ public final class CopyCommand extends FollowingCommand {
                 target
                     .imageId()
                     .map(ImageId::value)
-                    .orElseGet(() -> Wording.list(target.snapshotIds())),
+                    .orElseGet(() -> DisplayText.list(target.snapshotIds())),
                 target.present() ? " (up to date)" : ""));
     if (joined.isPresent()) {
       note(
@@ -145,19 +145,19 @@ public final class CopyCommand extends FollowingCommand {
   private String planned(PlannedTarget target) {
     if (target.problem().isPresent()) {
       TargetProblem problem = target.problem().get();
-      return FieldNames.of(spec().commandLine().getParseResult())
+      return FieldToOptionMapper.of(spec().commandLine().getParseResult())
           .describe(problem.field(), problem.message());
     }
     if (target.present()) {
       return "up to date";
     }
-    String size = Amounts.bytes(target.bytes());
+    String size = QuantityFormat.bytes(target.bytes());
     long expected = target.estimatedTransferBytes().orElse(target.bytes());
     return "%s (%s)%s%s%s, %s key %s"
         .formatted(
             size,
             expected < target.bytes()
-                ? "about %s to send, at most %s".formatted(Amounts.bytes(expected), size)
+                ? "about %s to send, at most %s".formatted(QuantityFormat.bytes(expected), size)
                 : "at most %s to send".formatted(size),
             target.storeFreeBytes().map(CopyCommand::room).orElse(""),
             start(target),
@@ -175,7 +175,10 @@ public final class CopyCommand extends FollowingCommand {
         : "not checked: no agent answers there";
   }
 
-  /** Describes when a planned target starts. Empty if it has a waiting reason, which is printed on a separate line. */
+  /**
+   * Describes when a planned target starts. Empty if it has a waiting reason, which is printed on a
+   * separate line.
+   */
   private static String start(PlannedTarget target) {
     if (target.waitingReason().isPresent()) {
       return "";
@@ -189,14 +192,17 @@ public final class CopyCommand extends FollowingCommand {
   private static String room(long free) {
     return free == StoreStatus.UNLIMITED_BYTES
         ? ", the store has no limit"
-        : " of %s free".formatted(Amounts.bytes(free));
+        : " of %s free".formatted(QuantityFormat.bytes(free));
   }
 
   private static String time(PlannedTarget target) {
     long full = target.estimatedFullSeconds().orElse(0L);
-    return target.estimatedSeconds().map(time -> ", about " + Amounts.duration(time)).orElse("")
+    return target
+            .estimatedSeconds()
+            .map(time -> ", about " + QuantityFormat.duration(time))
+            .orElse("")
         + (full > target.estimatedSeconds().orElse(0L)
-            ? ", %s if all data is sent".formatted(Amounts.duration(full))
+            ? ", %s if all data is sent".formatted(QuantityFormat.duration(full))
             : "");
   }
 }

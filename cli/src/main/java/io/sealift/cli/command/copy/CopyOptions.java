@@ -1,13 +1,13 @@
 package io.sealift.cli.command.copy;
 
-import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.argument.FoundObject;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.argument.Priority;
+import io.sealift.cli.argument.PriorityConverter;
 import io.sealift.cli.argument.RegionAndKey;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -59,14 +59,14 @@ public final class CopyOptions {
   @Option(
       names = "--priority",
       paramLabel = "0-9",
-      converter = Priority.class,
+      converter = PriorityConverter.class,
       description = "Higher runs first; 5 by default.")
   private @Nullable Integer priority;
 
   @Option(
       names = "--max-rate",
       paramLabel = "RATE",
-      converter = ByteCount.class,
+      converter = ByteCountConverter.class,
       description = "Bytes per second for each target, as 50M.")
   private @Nullable Long maxRate;
 
@@ -126,7 +126,7 @@ public final class CopyOptions {
         : RegionAndKey.expand(
             targets,
             all.get(),
-            Regions.all(client).stream().filter(region -> !region.equals(source)).toList());
+            RegionResolver.all(client).stream().filter(region -> !region.equals(source)).toList());
   }
 
   private CopyTargetRequest target(ApiClient client, ObjectFinder.Kind kind, String text)

@@ -11,7 +11,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.RequestOutline;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.signature.RecordSignature;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class RequestSign extends Subcommand {
       paramLabel = "FILE",
       arity = "0..1",
       description = "JSON of the request; standard input by default.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path file;
 
   @Option(
@@ -106,7 +106,7 @@ public final class RequestSign extends Subcommand {
     if (file == null) {
       given = readInput(MAX_BYTES + 1);
     } else {
-      try (InputStream stream = OpenedFile.newInputStream(file)) {
+      try (InputStream stream = SymlinkSafeFile.newInputStream(file)) {
         given = stream.readNBytes(MAX_BYTES + 1);
       }
     }

@@ -29,14 +29,14 @@ public final class DigestCommand extends TerminalCommand {
       description = "The system disk or an OVA, as for 'image import'.")
   private String argument = "";
 
-  @Mixin private FileOptions files;
-  @Mixin private SourceOptions sourceOptions = new SourceOptions();
+  @Mixin private ImportFileOptions files;
+  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
 
   private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
 
   /** The geometry divides a disk of a given size into blocks and segments. */
   public DigestCommand(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new FileOptions(geometry);
+    this.files = new ImportFileOptions(geometry);
   }
 
   @Override

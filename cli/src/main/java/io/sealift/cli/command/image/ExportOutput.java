@@ -1,7 +1,7 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.client.ImageNames;
-import io.sealift.client.disk.ReplacedFile;
+import io.sealift.client.disk.FileReplacement;
 import io.sealift.client.format.DiskSource;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.layout.Qcow2Layout;
@@ -19,7 +19,10 @@ import picocli.CommandLine.Option;
 
 /** The options that say where an export writes, and in which format. Confined to one thread. */
 final class ExportOutput {
-  /** File extensions of formats that an export cannot write, in addition to those in {@link ImageFormat}. */
+  /**
+   * File extensions of formats that an export cannot write, in addition to those in {@link
+   * ImageFormat}.
+   */
   private static final Set<String> FOREIGN =
       Set.of("ova ovf qcow qed vpc vma dmg tar tgz zip 7z gz xz zst bz2 lz4 lzo lzma".split(" "));
 
@@ -59,7 +62,9 @@ final class ExportOutput {
     return force;
   }
 
-  /** Returns the output format, raw or qcow2. Refuses a file extension that implies another format. */
+  /**
+   * Returns the output format, raw or qcow2. Refuses a file extension that implies another format.
+   */
   ImageFormat format() throws CommandFailure {
     if (format != null && !WRITTEN.contains(format)) {
       throw CommandFailure.usage("--format: must be raw or qcow2");
@@ -134,7 +139,7 @@ final class ExportOutput {
       if (!force) {
         throw refusal("%s exists; --force replaces a file".formatted(file));
       }
-      ReplacedFile.check(file);
+      FileReplacement.check(file);
       if (format == null && ImageFormat.ofFileName(file.toString()).isEmpty() && isQcow2(file)) {
         throw refusal(
             "%s is a qcow2 file, but its name means raw; choose with --format".formatted(file));

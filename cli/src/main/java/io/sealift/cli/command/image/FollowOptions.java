@@ -1,17 +1,17 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.argument.TrustOption;
 import io.sealift.client.follow.DiskBus;
 import io.sealift.client.follow.FollowEntry;
-import io.sealift.client.follow.HostPrograms;
+import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustFile;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code image follow} that make up a {@link FollowEntry}. */
 final class FollowOptions {
-  /** Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for older templates. */
+  /**
+   * Template names that all platforms and systemd accept. The suffix {@code .vN} is reserved for
+   * older templates.
+   */
   private static final String NAME =
       "(?!.*\\.v[0-9]+$)[A-Za-z0-9]([A-Za-z0-9.-]{0,48}[A-Za-z0-9])?";
 
@@ -86,7 +89,7 @@ final class FollowOptions {
   @Option(
       names = "--disk-reserve",
       paramLabel = "SIZE",
-      converter = ByteCount.class,
+      converter = ByteCountConverter.class,
       description =
           "Space that stays free in the cache and on the platform's storage; by default a tenth,"
               + " and at most 10GiB.")
@@ -140,7 +143,7 @@ final class FollowOptions {
 
   RegionId region() throws CommandFailure {
 
-    return RegionOption.parse("--region", Objects.requireNonNull(region));
+    return RegionNameParser.parse("--region", Objects.requireNonNull(region));
   }
 
   /** Validates the options locally, and returns the template's name. */
@@ -168,7 +171,7 @@ final class FollowOptions {
     String chosen = check(image);
     String place =
         program != null
-            ? new HostPrograms(Path.of(""), environment).find(program).toString()
+            ? new HostCommandRunner(Path.of(""), environment).find(program).toString()
             : String.valueOf(into).replaceFirst("[^:]*:?", "");
     return new FollowEntry(
         image,
@@ -183,13 +186,16 @@ final class FollowOptions {
         trust());
   }
 
-  /** Validates the trust file and returns its path, so that a bad file is refused before a timer changes. */
+  /**
+   * Validates the trust file and returns its path, so that a bad file is refused before a timer
+   * changes.
+   */
   private Optional<String> trust() throws IOException, CommandFailure {
     if (trust == null || trust.equals(TrustOption.NONE)) {
       return Optional.empty();
     }
     Path file = Path.of(trust).toAbsolutePath().normalize();
-    RootPaths.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
+    RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
     if (!Files.isRegularFile(file)) {
       throw CommandFailure.usage("--trust: %s: %s".formatted(file, Directories.whyNoFile(file)));
     }
@@ -224,14 +230,15 @@ final class FollowOptions {
     all.putAll(settings);
     all.values().removeIf(String::isEmpty);
     String keys = settings.getOrDefault(SSH_KEYS, "");
-    // Save an absolute path, because qm reads the key file again for each version, from another directory.
+    // Save an absolute path, because qm reads the key file again for each version, from another
+    // directory.
     if (!keys.isEmpty() && kind.equals("proxmox")) {
       Path file = Path.of(keys).toAbsolutePath().normalize();
       if (!Files.isRegularFile(file)) {
         throw CommandFailure.usage(
             "--set sshkeys: %s: %s".formatted(file, Directories.whyNoFile(file)));
       }
-      RootPaths.requireOnlyRoot(file, "--set sshkeys", "copy it to a directory of root");
+      RootPathChecks.requireOnlyRoot(file, "--set sshkeys", "copy it to a directory of root");
       all.put(SSH_KEYS, file.toString());
     }
     return all;

@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.cli.argument.TrustOption;
 import io.sealift.cli.command.ClientCommand;
@@ -12,14 +12,14 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.disk.OutputDevice;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.report.Notes;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.client.site.Sites;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.DownloadOffers;
-import io.sealift.client.transfer.PartialDisk;
+import io.sealift.client.transfer.PartialExportFile;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
@@ -29,7 +29,7 @@ import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
-import io.sealift.runtime.file.CompanionFile;
+import io.sealift.runtime.file.SidecarFile;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -72,7 +72,7 @@ public final class ImageExport extends ClientCommand {
 
   @Mixin private TransferOption transfer = new TransferOption();
 
-  @Mixin private Connections connections = new Connections();
+  @Mixin private ConnectionsOption connections = new ConnectionsOption();
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
@@ -93,22 +93,25 @@ public final class ImageExport extends ClientCommand {
       throw CommandFailure.usage(
           "--json: not with --output -, which writes the disk to standard output");
     }
-    TrustOption.Check check = trust.open(notes());
-    Sites sites = hostSites(client);
+    TrustOption.ImageVerifier check = trust.open(notes());
+    SiteRequestRouter sites = hostSites(client);
     ImageFound named =
         sites.ask(
             image.region(),
             site -> site.readable(image.name()),
             () ->
                 new ObjectFinder(client)
-                    .image(image.name(), Regions.forReading(client, image.region(), image.name())));
+                    .image(
+                        image.name(),
+                        RegionResolver.forReading(client, image.region(), image.name())));
     noteVersion(named);
     ImageJson found = named.image();
     check.require(image.name(), found);
-    DiskDownload.Route route =
+    DiskDownload.DownloadSettings route =
         route(sites, found, isStream ? 1 : connections.count, transfer, notes());
     List<DiskDownload> downloads = chooseDisks(route, found.imageId().value(), kind);
-    UsedCluster cluster = new UsedCluster(client.endpoint(), sites.session().accountId());
+    ClusterAndAccount cluster =
+        new ClusterAndAccount(client.endpoint(), sites.session().accountId());
     note(cluster.line(clusterSource()));
     long started = System.nanoTime();
     switch (kind) {
@@ -129,16 +132,20 @@ public final class ImageExport extends ClientCommand {
           "%s: size %s, received %s (%s)"
               .formatted(
                   isStream ? "standard output" : output.file(n),
-                  Amounts.bytes(downloads.get(n).sizeBytes()),
+                  QuantityFormat.bytes(downloads.get(n).sizeBytes()),
                   downloads.size() == 1
-                      ? Amounts.moved(received, elapsed)
-                      : Amounts.bytes(received),
+                      ? QuantityFormat.moved(received, elapsed)
+                      : QuantityFormat.bytes(received),
                   ImageNames.version(found)));
     }
   }
 
-  static DiskDownload.Route route(
-      Sites sites, ImageJson found, int connectionCount, TransferOption transfer, Notes notes)
+  static DiskDownload.DownloadSettings route(
+      SiteRequestRouter sites,
+      ImageJson found,
+      int connectionCount,
+      TransferOption transfer,
+      UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {
 
     DownloadOffers offers =
@@ -156,16 +163,16 @@ public final class ImageExport extends ClientCommand {
           "reading from region %s, because region %s had wrong data"
               .formatted(answer.region(), found.region()));
     }
-    return new DiskDownload.Route(
+    return new DiskDownload.DownloadSettings(
         offers.offer(answer),
         offers,
         connectionCount,
         JobWatcher.TIMEOUT,
-        transfer.within(answer.transfer()));
+        transfer.requireAllowedBy(answer.transfer()));
   }
 
   private List<DiskDownload> chooseDisks(
-      DiskDownload.Route route, String imageId, ExportOutput.Kind kind)
+      DiskDownload.DownloadSettings route, String imageId, ExportOutput.Kind kind)
       throws IOException, CommandFailure {
     int count = route.first().disks().size();
     if (disk != null) {
@@ -190,7 +197,7 @@ public final class ImageExport extends ClientCommand {
    * Receives the next disk, and keeps its file locked while the others follow. The files get their
    * names only when all are complete, so that a failed transfer leaves no mix of two versions.
    */
-  private void toFiles(List<DiskDownload> downloads, List<PartialDisk> complete)
+  private void toFiles(List<DiskDownload> downloads, List<PartialExportFile> complete)
       throws IOException, InterruptedException, CommandFailure {
     if (complete.size() == downloads.size()) {
       publish(complete);
@@ -198,11 +205,11 @@ public final class ImageExport extends ClientCommand {
     }
     DiskDownload download = downloads.get(complete.size());
     Path target = output.file(complete.size());
-    Path file = CompanionFile.of(target, ".part");
-    ShownTransfer silent = shown(ProgressDisplay.SILENT, download);
+    Path file = SidecarFile.of(target, ".part");
+    TransferProgressPrinter silent = shown(ProgressDisplay.SILENT, download);
     DiskHashes hashes = download.hashes(silent);
-    try (PartialDisk part =
-        PartialDisk.open(file, hashes, download.layout(output.format(), silent))) {
+    try (PartialExportFile part =
+        PartialExportFile.open(file, hashes, download.layout(output.format(), silent))) {
       // Check again: another export may have created the target before it released the lock.
       output.checkFile(target);
       resumable();
@@ -225,7 +232,7 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private void publish(List<PartialDisk> parts) throws IOException, CommandFailure {
+  private void publish(List<PartialExportFile> parts) throws IOException, CommandFailure {
     // Check again: a VM may have opened one of the files during the download.
     for (int n = 0; n < parts.size(); n++) {
       output.checkFile(output.file(n));
@@ -262,7 +269,7 @@ public final class ImageExport extends ClientCommand {
       if (size > needed) {
         note(
             "%s is larger than the disk: its last %s are unchanged"
-                .formatted(output.path(), Amounts.bytes(size - needed)));
+                .formatted(output.path(), QuantityFormat.bytes(size - needed)));
       }
     }
   }
@@ -277,15 +284,15 @@ public final class ImageExport extends ClientCommand {
     }
   }
 
-  private ShownTransfer shown(ProgressDisplay display, DiskDownload download) {
+  private TransferProgressPrinter shown(ProgressDisplay display, DiskDownload download) {
     String work = download.number() == 0 ? "export" : "export of disk " + download.number();
-    return new ShownTransfer(display, work, download::state, this::note);
+    return new TransferProgressPrinter(display, work, download::state, this::note);
   }
 
   private Result result(ImageFound named, List<DiskDownload> downloads) throws CommandFailure {
-    List<Written> disks = new ArrayList<>();
+    List<ExportedDisk> disks = new ArrayList<>();
     for (DiskDownload download : downloads) {
-      disks.add(new Written(download.number(), output.file(disks.size())));
+      disks.add(new ExportedDisk(download.number(), output.file(disks.size())));
     }
     ImageJson found = named.image();
     return new Result(
@@ -309,7 +316,7 @@ public final class ImageExport extends ClientCommand {
       Optional<String> notice,
       String format,
       long receivedBytes,
-      List<Written> disks) {}
+      List<ExportedDisk> disks) {}
 
-  private record Written(int disk, Path output) {}
+  private record ExportedDisk(int disk, Path output) {}
 }

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
@@ -12,18 +12,18 @@ import io.sealift.client.follow.FollowEntry;
 import io.sealift.client.follow.FollowPass;
 import io.sealift.client.follow.FollowTimers;
 import io.sealift.client.follow.FollowTimers.Saved;
-import io.sealift.client.follow.HostPrograms;
-import io.sealift.client.follow.LastPass;
-import io.sealift.client.follow.Platform;
-import io.sealift.client.follow.SeenDecisions;
-import io.sealift.client.report.Amounts;
+import io.sealift.client.follow.HostCommandRunner;
+import io.sealift.client.follow.LastPassResult;
+import io.sealift.client.follow.RollbackGuard;
+import io.sealift.client.follow.TemplatePlatform;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.Sites;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.FollowApi.HostReport;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.RootPaths;
+import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ public final class ImageFollow extends ClientCommand {
           "--account: only with --stop and --host; hosts need their own key");
     }
     if (host == null) {
-      RootPaths.requireHomes(environment());
+      RootPathChecks.requireHomes(environment());
     }
     if (!image.isEmpty()) {
       super.run();
@@ -107,7 +107,7 @@ public final class ImageFollow extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (host != null) {
       if (!options.namesRegion()) {
-        options.assumeRegion(new FollowedName(client, image).regionOf(host));
+        options.assumeRegion(new FollowedImageLookup(client, image).regionOf(host));
       }
       var gone = new FollowApi.HostRemoval(image, options.region(), host, Optional.empty());
       printout.result(client.call(FollowApi.REMOVE_HOST, gone));
@@ -157,7 +157,7 @@ public final class ImageFollow extends ClientCommand {
               .filter(it -> it.name().equals(name) && options.match(it))
               .findAny();
       options.assumeRegion(
-          old.isPresent() ? old.get().region().value() : Regions.ofHost(hostSites(client)));
+          old.isPresent() ? old.get().region().value() : RegionResolver.ofHost(hostSites(client)));
     }
     return options.entry(image, environment());
   }
@@ -168,8 +168,8 @@ public final class ImageFollow extends ClientCommand {
 
   private void follow(ApiClient client, FollowEntry entry)
       throws IOException, InterruptedException, CommandFailure {
-    HostPrograms programs = new HostPrograms(directoryOf(entry), environment());
-    Platform platform = entry.platform(programs, notes());
+    HostCommandRunner programs = new HostCommandRunner(directoryOf(entry), environment());
+    TemplatePlatform platform = entry.platform(programs, notes());
     if (!once && !FollowTimers.isPossible()) {
       throw CommandFailure.refused(
           "a timer needs systemd and root; or add --once, and repeat the command yourself");
@@ -184,12 +184,12 @@ public final class ImageFollow extends ClientCommand {
       onEarlyEnd("no timer was installed; repeat the command when the cause is fixed");
     }
     FollowCache cache = FollowCache.create(programs.directory(), entry);
-    Sites sites = hostSites(client);
+    SiteRequestRouter sites = hostSites(client);
     if (!once && !FollowTimers.has(entry)) {
-      new FollowedName(client, entry.image())
+      new FollowedImageLookup(client, entry.image())
           .awaitFirstCopy(sites, entry.region(), platform, notes());
     }
-    var region = new FollowedRegion(cache, sites, this::progress, notes());
+    var region = new RegionFollowSource(cache, sites, this::progress, notes());
     if (!once && !FollowTimers.has(entry) && region.hasLostLatest()) {
       platform.check();
       installWithoutPass(client, entry, programs);
@@ -198,11 +198,11 @@ public final class ImageFollow extends ClientCommand {
     HostReport report;
     try (FileChannel unusedLock = cache.lock()) {
       report =
-          new ReportedPass(
+          new FollowPassRunner(
                   cache,
                   platform,
                   region,
-                  new SeenDecisions(decisionsOf(entry), entry, acceptsOlder, notes()),
+                  new RollbackGuard(decisionsOf(entry), entry, acceptsOlder, notes()),
                   environment().containsKey(FollowTimers.BY_TIMER),
                   notes())
               .run();
@@ -222,7 +222,7 @@ public final class ImageFollow extends ClientCommand {
   }
 
   /** Installs the timer although the region has lost the image, so the next version arrives. */
-  private void installWithoutPass(ApiClient client, FollowEntry entry, HostPrograms programs)
+  private void installWithoutPass(ApiClient client, FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     install(client, entry, programs);
     noteTimer(entry);
@@ -230,7 +230,7 @@ public final class ImageFollow extends ClientCommand {
         "%s has lost %s, so no template was made yet".formatted(entry.region(), entry.image());
     warn(reason + "; the timer takes the first version that arrives");
     printout.result(
-        ReportedPass.report(entry, Optional.empty(), Optional.of(reason)),
+        FollowPassRunner.report(entry, Optional.empty(), Optional.of(reason)),
         Map.of("receivedBytes", 0, "hasTimer", true));
   }
 
@@ -266,7 +266,7 @@ public final class ImageFollow extends ClientCommand {
         .toAbsolutePath();
   }
 
-  /** Returns the file of {@link SeenDecisions}, outside the cache, which may be emptied. */
+  /** Returns the file of {@link RollbackGuard}, outside the cache, which may be emptied. */
   private Path decisionsOf(FollowEntry entry) {
     return SavedContexts.directory(environment())
         .map(own -> own.resolve("follow"))
@@ -274,7 +274,7 @@ public final class ImageFollow extends ClientCommand {
         .resolve(entry.id() + ".json");
   }
 
-  private void install(ApiClient client, FollowEntry entry, HostPrograms programs)
+  private void install(ApiClient client, FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
@@ -330,7 +330,7 @@ public final class ImageFollow extends ClientCommand {
   private void stop(ApiClient client, Saved saved)
       throws IOException, InterruptedException, CommandFailure {
     FollowEntry entry = saved.entry();
-    HostPrograms programs = new HostPrograms(Path.of(saved.directory()), environment());
+    HostCommandRunner programs = new HostCommandRunner(Path.of(saved.directory()), environment());
     FollowCache cache = FollowCache.create(programs.directory(), entry);
     if (FollowTimers.has(entry)) {
       FollowTimers.remove(entry, programs);
@@ -351,13 +351,13 @@ public final class ImageFollow extends ClientCommand {
         "stopped %s in %s; its templates stay".formatted(entry.name(), entry.destination()));
     var gone =
         new FollowApi.HostRemoval(
-            entry.image(), entry.region(), ReportedPass.thisHost(), Optional.of(entry.id()));
+            entry.image(), entry.region(), FollowPassRunner.thisHost(), Optional.of(entry.id()));
     try {
       client.call(FollowApi.REMOVE_HOST, gone);
     } catch (IOException e) {
       if (!(e instanceof RestFailure refusal && refusal.isNotFound())) {
         String problem = "the head office still lists this host: " + e.getMessage();
-        warn(program().after(problem, Optional.of(gone.remedy("to forget it later"))));
+        warn(program().appendRemedy(problem, Optional.of(gone.remedy("to forget it later"))));
       }
     }
   }
@@ -367,7 +367,7 @@ public final class ImageFollow extends ClientCommand {
     List<List<String>> rows = new ArrayList<>();
     for (Saved saved : FollowTimers.all()) {
       FollowEntry entry = saved.entry();
-      Optional<LastPass> last = LastPass.in(Path.of(saved.directory()));
+      Optional<LastPassResult> last = LastPassResult.read(Path.of(saved.directory()));
       json.add(ApiJson.merged(entry, Map.of("lastPass", last)));
       rows.add(
           List.of(
@@ -376,7 +376,7 @@ public final class ImageFollow extends ClientCommand {
               entry.region().value(),
               entry.image()
                   + last.flatMap(it -> it.report().version()).map(n -> ":" + n).orElse(""),
-              last.map(it -> Amounts.age(it.at(), Instant.now())).orElse("never"),
+              last.map(it -> QuantityFormat.age(it.at(), Instant.now())).orElse("never"),
               last.map(it -> it.report().error().orElse("ok")).orElse("-")));
     }
     printout.result(Map.of("entries", json));

@@ -1,19 +1,19 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.PathConverter;
-import io.sealift.cli.command.FollowingCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.command.JobWatchingCommand;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.input.DiskInput;
 import io.sealift.client.input.InspectedFiles;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.TransferRefusedException;
@@ -32,7 +32,7 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobWait;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.VersionJson;
 import java.io.IOException;
@@ -57,8 +57,11 @@ import picocli.CommandLine.Parameters;
           + " version, the import fills it in this region, and ends a running copy. A withdrawn"
           + " build is refused. If the import stops, run the same command again to continue."
     })
-public final class ImageImport extends FollowingCommand {
-  /** The long poll between retries of an import request. Each retry writes a journal record, so it lasts a second. */
+public final class ImageImport extends JobWatchingCommand {
+  /**
+   * The long poll between retries of an import request. Each retry writes a journal record, so it
+   * lasts a second.
+   */
   private static final JobWait UNTIL_NEXT_QUESTION = new JobWait(Optional.of(1000));
 
   @Parameters(
@@ -84,20 +87,20 @@ public final class ImageImport extends FollowingCommand {
       description =
           "Sign the version with this SSH key, for hosts and rules with --trust. For a key in"
               + " ssh-agent, name its .pub file.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path keyFile;
 
-  @Mixin private FileOptions files;
+  @Mixin private ImportFileOptions files;
 
-  @Mixin private SourceOptions sourceOptions = new SourceOptions();
+  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
 
-  @Mixin private Connections connections = new Connections();
+  @Mixin private ConnectionsOption connections = new ConnectionsOption();
 
-  private Optional<ImportSigning> signing = Optional.empty();
+  private Optional<ImportSigner> signing = Optional.empty();
 
   /** The geometry divides a disk of a given size into blocks and segments. */
   public ImageImport(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new FileOptions(geometry);
+    this.files = new ImportFileOptions(geometry);
   }
 
   @Override
@@ -106,7 +109,7 @@ public final class ImageImport extends FollowingCommand {
     files.check(given);
     if (keyFile != null) {
       signing =
-          Optional.of(new ImportSigning(client, SigningKey.open(keyFile, environment()), notes()));
+          Optional.of(new ImportSigner(client, SigningKey.open(keyFile, environment()), notes()));
     }
     if (wait
         && client
@@ -138,7 +141,10 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  /** Validates the request, fetches and hashes the file, creates the import, and uploads. A repeated run skips the work that is done. */
+  /**
+   * Validates the request, fetches and hashes the file, creates the import, and uploads. A repeated
+   * run skips the work that is done.
+   */
   private ImportResult importFile(ApiClient client, ImportInput origin, ImportRequest typed)
       throws IOException, InterruptedException, CommandFailure {
     // Reading the disks may take long, so bad options are refused first.
@@ -151,7 +157,8 @@ public final class ImageImport extends FollowingCommand {
             options.baseId(client, typed.region(), !check.unfinished().isEmpty(), this::note));
     if (origin.isCheckedDownload() && files.dataDisks().isEmpty()) {
       ImportRequest unread = request.withDigest(origin.rememberedDigest(request));
-      // Try to skip the download, unless a new signature is needed: signing requires hashing the file.
+      // Try to skip the download, unless a new signature is needed: signing requires hashing the
+      // file.
       if (signing.isEmpty() || signing.get().hasSigned(unread)) {
         ImportAnswer answer = ask(client, unread);
         if (answer.imageId().isPresent()) {
@@ -165,7 +172,7 @@ public final class ImageImport extends FollowingCommand {
       try (ProgressDisplay display = progress()) {
         disks = files.hash(source, display, this::note);
       }
-      request = MachineOptions.withFindings(request, source.findings(), notes());
+      request = BootOptions.withFindings(request, source.findings(), notes());
       request = request.withDisks(disks.stream().map(HashedDisk::description).toList());
 
       ImportAnswer answer =
@@ -199,7 +206,9 @@ public final class ImageImport extends FollowingCommand {
     }
   }
 
-  /** Sends the import request. Waits and retries while another client is importing the same disks. */
+  /**
+   * Sends the import request. Waits and retries while another client is importing the same disks.
+   */
   private ImportAnswer ask(ApiClient client, ImportRequest request)
       throws IOException, InterruptedException {
     ApiClient patient = client.withTimeout(JobWatcher.START_TIMEOUT);
@@ -208,10 +217,10 @@ public final class ImageImport extends FollowingCommand {
         ImportAnswer answer = patient.call(TransferApi.CREATE_IMPORT, request);
         waits().set("");
 
-        new ImportNotes(answer, request, program()).ofDecision().forEach(this::note);
+        new ImportMessages(answer, request, program()).ofDecision().forEach(this::note);
         return answer;
       } catch (RestFailure e) {
-        if (!e.is(Reason.IMPORT_RUNNING)) {
+        if (!e.is(RefusalReason.IMPORT_RUNNING)) {
           throw e;
         }
         waits().print("waiting while job %s imports the same disks".formatted(e.jobId()));
@@ -226,8 +235,8 @@ public final class ImageImport extends FollowingCommand {
    */
   private ImportResult unchanged(ApiClient client, ImportRequest request, ImportAnswer answer)
       throws IOException, InterruptedException, CommandFailure {
-    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
-    ImportNotes notes = new ImportNotes(answer, request, program());
+    ClusterAndAccount cluster = ClusterAndAccount.announce(client, clusterSource(), this::note);
+    ImportMessages notes = new ImportMessages(answer, request, program());
     if (answer.jobId().isPresent()) {
       String jobId = answer.jobId().get().value();
       JobJson job = follow(client, jobId, request.region()::equals);
@@ -252,7 +261,7 @@ public final class ImageImport extends FollowingCommand {
   private ImportResult upload(ApiClient client, List<HashedDisk> disks, ImportAnswer answer)
       throws IOException, InterruptedException, CommandFailure {
     resumable();
-    UsedCluster cluster = UsedCluster.announce(client, clusterSource(), this::note);
+    ClusterAndAccount cluster = ClusterAndAccount.announce(client, clusterSource(), this::note);
     long started = System.nanoTime();
     ImageUpload upload =
         new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(answer));
@@ -268,7 +277,7 @@ public final class ImageImport extends FollowingCommand {
           end,
           "import %s: %s"
               .formatted(
-                  Wording.constant(job.state()),
+                  DisplayText.constant(job.state()),
                   JobWatcher.failure(job).orElse("no reason given")));
     }
     Duration elapsed = Duration.ofNanos(System.nanoTime() - started);
@@ -287,8 +296,10 @@ public final class ImageImport extends FollowingCommand {
             .formatted(
                 version,
                 // Omit the disk size: the regions' lines follow, and show the smaller data size.
-                wait && isInteractive() ? "" : "size %s, ".formatted(Amounts.bytes(sizeBytes)),
-                Amounts.moved(upload.sentBytes(), elapsed)));
+                wait && isInteractive()
+                    ? ""
+                    : "size %s, ".formatted(QuantityFormat.bytes(sizeBytes)),
+                QuantityFormat.moved(upload.sentBytes(), elapsed)));
     if (image.version() == 1 && !answer.outcome().is(Outcome.FILLS)) {
       suggest("copy it", "image copy", image.name(), "--to", "REGION");
     }
@@ -305,14 +316,16 @@ public final class ImageImport extends FollowingCommand {
     try (ProgressDisplay display = progress()) {
       JobJson ended =
           job.run(
-              upload, new ShownTransfer(display, "import", () -> "sending", this::note), waits());
+              upload,
+              new TransferProgressPrinter(display, "import", () -> "sending", this::note),
+              waits());
       display.remove("import");
       return ended;
     } catch (IOException e) {
       boolean passing =
           !(e instanceof LocalFileException
               || e instanceof TransferRefusedException
-              || (e instanceof RestFailure refusal && refusal.refused()));
+              || (e instanceof RestFailure refusal && refusal.isClientError()));
       if (passing) {
         throw e;
       }

@@ -1,10 +1,10 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.blocks.transfer.NativeCode;
-import io.sealift.cli.argument.ReadableImage;
-import io.sealift.cli.argument.Regions;
+import io.sealift.blocks.transfer.NativeLibraries;
+import io.sealift.cli.argument.ReadableImageLookup;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.command.UsageAdvice;
 import io.sealift.cli.terminal.PackageUpgrade;
 import io.sealift.cli.terminal.Systemd;
@@ -16,8 +16,8 @@ import io.sealift.client.nbd.NbdServer;
 import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.serve.NbdDisks;
-import io.sealift.client.site.Site;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteClient;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.release.ProgramRelease;
@@ -25,7 +25,7 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,8 +85,8 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
   @Override
   @SuppressWarnings("try") // The NBD server only has to run.
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Sites sites = hostSites(client.withTimeout(Backoff.REQUEST.longest()));
-    Choice choice = awaitChoice(sites);
+    SiteRequestRouter sites = hostSites(client.withTimeout(Backoff.REQUEST.longest()));
+    ServedScope choice = awaitChoice(sites);
     String where = choice.region();
     choice.image().ifPresent(this::noteVersion);
     Optional<ImageJson> image = choice.image().map(ImageFound::image);
@@ -126,20 +126,21 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
     }
   }
 
-  private record Choice(String region, Optional<ImageFound> image) {}
+  private record ServedScope(String region, Optional<ImageFound> image) {}
 
   /** Waits for an agent or a coordinator, because the machines of a site start in any order. */
-  private Choice awaitChoice(Sites sites) throws IOException, InterruptedException, CommandFailure {
-    NativeCode.load();
+  private ServedScope awaitChoice(SiteRequestRouter sites)
+      throws IOException, InterruptedException, CommandFailure {
+    NativeLibraries.load();
     String said = "";
-    for (Retries retries = new Retries(Backoff.CONNECTION); ; retries.pause()) {
+    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
       try {
         return sites.ask(Optional.ofNullable(region), this::choose, () -> choose(sites.client()));
       } catch (IOException e) {
-        if (RestFailure.isDecision(e)) {
+        if (RestFailure.isFinalRefusal(e)) {
           throw e;
         }
-        String line = "waiting to start: " + CommandFailures.message(e);
+        String line = "waiting to start: " + CommandErrorHandler.message(e);
         if (!line.equals(said)) {
           warn(line);
           Systemd.status(line);
@@ -149,29 +150,36 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
     }
   }
 
-  private Choice choose(Site site) throws IOException, InterruptedException {
+  private ServedScope choose(SiteClient site) throws IOException, InterruptedException {
     return name == null
-        ? new Choice(site.check(), Optional.empty())
-        : new Choice(site.region(), Optional.of(site.readable(name)));
+        ? new ServedScope(site.check(), Optional.empty())
+        : new ServedScope(site.region(), Optional.of(site.readable(name)));
   }
 
-  /** Resolves the region and image through the coordinator, and fails early if nothing could be served. */
-  private Choice choose(ApiClient client) throws IOException, InterruptedException, CommandFailure {
+  /**
+   * Resolves the region and image through the coordinator, and fails early if nothing could be
+   * served.
+   */
+  private ServedScope choose(ApiClient client)
+      throws IOException, InterruptedException, CommandFailure {
     if (name == null) {
-      String where = Regions.choose(client, Optional.ofNullable(region));
-      Regions.requireInScope(client, where);
-      return new Choice(where, Optional.empty());
+      String where = RegionResolver.choose(client, Optional.ofNullable(region));
+      RegionResolver.requireInScope(client, where);
+      return new ServedScope(where, Optional.empty());
     }
     if (region != null) {
-      Regions.requireKnown(client, region);
+      RegionResolver.requireKnown(client, region);
     }
     ImageFound found =
-        ReadableImage.image(
-            client, name, Regions.forReading(client, Optional.ofNullable(region), name));
-    return new Choice(found.image().region().value(), Optional.of(found));
+        ReadableImageLookup.image(
+            client, name, RegionResolver.forReading(client, Optional.ofNullable(region), name));
+    return new ServedScope(found.image().region().value(), Optional.of(found));
   }
 
-  /** Whether {@code other} may be served under the typed name. Each NBD client triggers a new lookup, so a pinned digest is checked each time. */
+  /**
+   * Whether {@code other} may be served under the typed name. Each NBD client triggers a new
+   * lookup, so a pinned digest is checked each time.
+   */
   private boolean covers(ImageJson named, ImageJson other) {
     boolean isPinned = ImageName.parse(String.valueOf(name)).flatMap(ImageName::digest).isPresent();
     return words(named).equals(words(other))
@@ -194,7 +202,9 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
         .toList();
   }
 
-  /** Blocks until a signal interrupts this thread. Announces a package upgrade that needs a restart. */
+  /**
+   * Blocks until a signal interrupts this thread. Announces a package upgrade that needs a restart.
+   */
   private void awaitStop(String serving) {
     try {
       String said = serving;

@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.version.NameLookup;
+import io.sealift.cli.command.version.ImageNameLookup;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.input.DiskInput;
@@ -12,7 +12,7 @@ import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.trust.SigningKey;
 import io.sealift.model.AccountId;
-import io.sealift.model.Counted;
+import io.sealift.model.Plurals;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
@@ -23,7 +23,7 @@ import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.VersionApi.VersionSignature;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.publisher.ImageStatement;
 import io.sealift.security.publisher.PublisherSignature;
 import java.io.IOException;
@@ -64,18 +64,18 @@ public final class ImageSign extends ClientCommand {
       names = "--sign",
       paramLabel = "KEY",
       description = "The SSH key, as for 'image import'; ~/.ssh/id_ed25519 by default.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path keyFile;
 
-  @Mixin private MachineOptions machine = new MachineOptions();
+  @Mixin private BootOptions machine = new BootOptions();
 
-  @Mixin private FileOptions files;
+  @Mixin private ImportFileOptions files;
 
-  @Mixin private SourceOptions sourceOptions = new SourceOptions();
+  @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
 
   /** The geometry divides a disk of a given size into blocks and segments. */
   public ImageSign(LongFunction<SnapshotGeometry> geometry) {
-    this.files = new FileOptions(geometry);
+    this.files = new ImportFileOptions(geometry);
   }
 
   @Override
@@ -107,7 +107,7 @@ public final class ImageSign extends ClientCommand {
                                 .formatted(
                                     given.fileName().orElse("the disk"),
                                     version,
-                                    Counted.of(image.disks().size(), "disk"),
+                                    Plurals.of(image.disks().size(), "disk"),
                                     digest))
                         .with(Remedy.of("to compare", "image show", version)));
     requireKnownFacts(client, name, build);
@@ -123,8 +123,8 @@ public final class ImageSign extends ClientCommand {
     printout.result(
         new SignatureJson(
             signature.signer(), Optional.empty(), signature.text(), signature.armored()));
-    printout.line(ImportSigning.line(statement, key));
-    NameLookup.find(client, name.name(), 1)
+    printout.line(ImportSigner.line(statement, key));
+    ImageNameLookup.find(client, name.name(), 1)
         .flatMap(NameJson::rule)
         .flatMap(NameJson.Rule::trust)
         .filter(
@@ -137,7 +137,10 @@ public final class ImageSign extends ClientCommand {
                         .formatted(name.name())));
   }
 
-  /** Requires each boot fact to match a typed option, or else the latest version. An attacker could have imported the genuine bytes with other boot facts. */
+  /**
+   * Requires each boot fact to match a typed option, or else the latest version. An attacker could
+   * have imported the genuine bytes with other boot facts.
+   */
   private void requireKnownFacts(ApiClient client, ImageName name, Build build)
       throws IOException, InterruptedException, CommandFailure {
     Build latest = new Build(build.digest(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -146,7 +149,7 @@ public final class ImageSign extends ClientCommand {
       latest =
           new ObjectFinder(client).image(bare, Optional.empty()).image().build().orElse(latest);
     } catch (RestFailure e) {
-      if (!e.isDecision()) {
+      if (!e.isFinalRefusal()) {
         throw e;
       }
     }
@@ -157,7 +160,7 @@ public final class ImageSign extends ClientCommand {
     if (!expected.isSameAs(build)) {
       throw CommandFailure.refused(
           "%s is for %s, and not for %s; if that is right, say so with --boot-mode, --architecture or --platform"
-              .formatted(version, ImportSigning.facts(build), ImportSigning.facts(expected)));
+              .formatted(version, ImportSigner.facts(build), ImportSigner.facts(expected)));
     }
   }
 
@@ -165,7 +168,7 @@ public final class ImageSign extends ClientCommand {
     if (given instanceof DiskInput.FromFile file
         && Files.isRegularFile(file.path())
         && Files.size(file.path()) < KEY_BYTES
-        && new String(OpenedFile.readAllBytes(file.path()), StandardCharsets.ISO_8859_1)
+        && new String(SymlinkSafeFile.readAllBytes(file.path()), StandardCharsets.ISO_8859_1)
             .matches("(?s)(-----BEGIN |ssh-|ecdsa-).*")) {
       throw CommandFailure.usage(
               "FILE: must be the disk that you have built, and %s is a key".formatted(file.path()))

@@ -2,11 +2,11 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.OwnRegion;
+import io.sealift.client.site.LocalRegionFinder;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
@@ -34,7 +34,8 @@ public final class ImageVerify extends ClientCommand {
     // instead of the local one.
     List<ImageJson> copies = image.region().isPresent() ? List.of() : named.copies();
     Optional<String> own =
-        OwnRegion.among(copies.stream().map(copy -> copy.region().value()).toList(), client);
+        LocalRegionFinder.among(
+            copies.stream().map(copy -> copy.region().value()).toList(), client);
     ImageJson found =
         copies.stream()
             .filter(copy -> own.equals(Optional.of(copy.region().value())))
@@ -44,15 +45,16 @@ public final class ImageVerify extends ClientCommand {
       found.statusReason().ifPresent(this::note);
     }
     OperationJson operation =
-        new Operations(this, client).ended(client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
-    boolean verified = Operations.succeeded(operation);
+        new OperationWaiter(this, client)
+            .awaitEnd(client.call(ImageApi.VERIFY_IMAGE.of(found.imageId())));
+    boolean verified = OperationWaiter.succeeded(operation);
     printout.result(new Result(found.imageId(), verified, operation.result(), operation.failure()));
     String name = ImageNames.version(found) + " in " + found.region();
     if (!verified) {
       throw operation
           .failure()
           .map(reason -> CommandFailure.failed(name + ": " + reason))
-          .orElse(Operations.failure(operation));
+          .orElse(OperationWaiter.failure(operation));
     }
     printout.line("OK: all blocks of %s verified (%s)".formatted(found.imageId(), name));
   }

@@ -66,7 +66,10 @@ final class ImportInput implements AutoCloseable {
     return Optional.of(new ImportedFrom(address(), expected.map(Checksum::toString), readAs));
   }
 
-  /** Returns the file's local path, which a download has after {@link #fetch}, or the socket of an NBD export. */
+  /**
+   * Returns the file's local path, which a download has after {@link #fetch}, or the socket of an
+   * NBD export.
+   */
   Path path() {
     if (file instanceof DiskInput.FromNbd export) {
       return export.address().socket();
@@ -94,7 +97,7 @@ final class ImportInput implements AutoCloseable {
             "%s is no file or block device; use - for a pipe".formatted(whole));
       }
       checked = Optional.of(Map.entry(whole, DiskFile.Identity.of(whole)));
-      expected.get().require(expected.get().actual(whole, display), whole.toString());
+      expected.get().require(expected.get().compute(whole, display), whole.toString());
     }
   }
 
@@ -132,7 +135,10 @@ final class ImportInput implements AutoCloseable {
     return "digest of " + request.importedFrom().orElseThrow();
   }
 
-  /** Rewrites the error about a rejected download to name its URL instead of the local path, and deletes an unverified download. */
+  /**
+   * Rewrites the error about a rejected download to name its URL instead of the local path, and
+   * deletes an unverified download.
+   */
   CommandFailure refused(CommandFailure failure) throws IOException {
     if (download.isPresent()
         && expected.isEmpty()

@@ -1,11 +1,11 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.Waits;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
-import io.sealift.client.report.Advised;
+import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.transfer.ImageUpload;
 import io.sealift.client.transfer.RegionFullException;
@@ -24,29 +24,29 @@ final class ImportJob {
 
   private final ApiClient client;
   private final String jobId;
-  private final ProgramName program;
+  private final CommandHints program;
 
-  ImportJob(ApiClient client, String jobId, ProgramName program) {
+  ImportJob(ApiClient client, String jobId, CommandHints program) {
     this.program = program;
     this.client = client.withTimeout(JobWatcher.TIMEOUT);
     this.jobId = jobId;
   }
 
   /** Uploads the disks. Returns the job when it has ended. */
-  JobJson run(ImageUpload upload, TransferProgress progress, Waits waits)
+  JobJson run(ImageUpload upload, TransferProgress progress, WaitReasonTracker waits)
       throws IOException, InterruptedException {
     JobWatcher watcher = new JobWatcher(client, jobId, waits, program);
     for (int conflicts = 1; ; conflicts++) {
-      JobJson job = watcher.untilStarted();
+      JobJson job = watcher.awaitStart();
       if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
-        return watcher.untilEnd(ProgressDisplay.SILENT);
+        return watcher.awaitEnd(ProgressDisplay.SILENT);
       }
       try {
         client.call(
             TransferApi.COMPLETE_IMPORT.of(jobId),
             upload.run(TransferOffer.ofUpload(client, jobId), progress));
       } catch (RegionFullException e) {
-        throw new Advised.IoFailure(
+        throw new FailureWithRemedy.IoFailure(
             "region %s is full".formatted(job.targets().get(0).region()),
             Remedy.of("delete images there, or give up", "job cancel", jobId),
             e);

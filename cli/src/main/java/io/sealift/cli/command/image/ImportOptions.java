@@ -3,7 +3,7 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.LabelOptions;
 import io.sealift.cli.argument.ObjectFinder;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TransferOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.input.Compression;
@@ -12,7 +12,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportRequestBuilder;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -70,13 +70,13 @@ final class ImportOptions {
               + " similar one.")
   private @Nullable String base;
 
-  @Mixin private MachineOptions machine = new MachineOptions();
+  @Mixin private BootOptions machine = new BootOptions();
 
   @Mixin private TransferOption transfer = new TransferOption();
 
   /** The user's choice of the transfer, or else the one in a coordinator's answer. */
-  Transfer transfer(ImportAnswer answer) {
-    return transfer.orThatOf(answer.transfer().orElseThrow());
+  TransferMode transfer(ImportAnswer answer) {
+    return transfer.orDefault(answer.transfer().orElseThrow());
   }
 
   /** The request without the disks and the base. Its token only covers the retries of this run. */
@@ -95,8 +95,8 @@ final class ImportOptions {
             : numbered.map(parts -> parts.group(1)).orElse(name);
     String chosen =
         numbered.isPresent()
-            ? Regions.choose(client, Optional.ofNullable(region))
-            : Regions.forNewVersion(client, Optional.ofNullable(region), image);
+            ? RegionResolver.choose(client, Optional.ofNullable(region))
+            : RegionResolver.forNewVersion(client, Optional.ofNullable(region), image);
     KeyChoice choice = key == null ? KeyChoice.NONE : KeyChoice.of(client, chosen, key);
     return machine
         .addTo(ImportRequestBuilder.builder())

@@ -23,7 +23,8 @@ record ImportResult(
     AccountId accountId) {
 
   /** Describes the finished image of an import. */
-  static ImportResult of(ImageJson image, UsedCluster cluster, long sentBytes, boolean upToDate) {
+  static ImportResult of(
+      ImageJson image, ClusterAndAccount cluster, long sentBytes, boolean upToDate) {
     return new ImportResult(
         image.imageId(),
         image.jobId(),

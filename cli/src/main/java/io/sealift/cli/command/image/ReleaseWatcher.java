@@ -1,20 +1,20 @@
 package io.sealift.cli.command.image;
 
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.command.version.NameLookup;
-import io.sealift.cli.terminal.ProgramName;
-import io.sealift.cli.terminal.Waits;
+import io.sealift.cli.command.version.ImageNameLookup;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -34,8 +34,8 @@ record ReleaseWatcher(
     int number,
     ProgressDisplay display,
     Consumer<String> notes,
-    Waits waits,
-    ProgramName program) {
+    WaitReasonTracker waits,
+    CommandHints program) {
 
   /** How many recent versions to fetch; enough to include the watched one despite newer imports. */
   private static final int VERSIONS = 100;
@@ -47,10 +47,10 @@ record ReleaseWatcher(
    */
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> reasons = new HashMap<>();
-    Retries retries = new Retries(Backoff.POLL);
+    RetryLoop retries = new RetryLoop(Backoff.POLL);
     while (true) {
       NameJson named =
-          NameLookup.find(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS)
+          ImageNameLookup.find(client.withTimeout(JobWatcher.TIMEOUT), name, VERSIONS)
               .orElseThrow(() -> failure("was deleted"));
       VersionJson version =
           named.versions().stream()
@@ -182,14 +182,14 @@ record ReleaseWatcher(
             && copy.bytesTransferred().isPresent()
             && reasons.remove(region) != null) {
           display.remove(region);
-          notes.accept(region + ": " + Amounts.sent(copy.bytesTransferred().get(), total));
+          notes.accept(region + ": " + QuantityFormat.sent(copy.bytesTransferred().get(), total));
         }
       }
     }
   }
 
   private String reason(VersionCopy copy) {
-    return copy.region() + ": " + program.after(copy.reason().orElse(""), copy.remedy());
+    return copy.region() + ": " + program.appendRemedy(copy.reason().orElse(""), copy.remedy());
   }
 
   private CommandFailure failure(String text) {

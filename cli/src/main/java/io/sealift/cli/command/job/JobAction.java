@@ -1,9 +1,9 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -43,7 +43,7 @@ public final class JobAction extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     JobJson before = job.find(client);
     Optional<RegionId> target =
-        region == null ? Optional.empty() : Optional.of(Regions.id("--region", region));
+        region == null ? Optional.empty() : Optional.of(RegionResolver.id("--region", region));
     JobJson changed = client.call(route.of(before.jobId()), new JobControl(target));
     printout.result(changed);
     if (!changed.jobId().equals(before.jobId())) {
@@ -58,7 +58,7 @@ public final class JobAction extends ClientCommand {
           "This job had already ended. For running ones, see: " + program().command("job list"));
     }
     for (TargetJson each : changed.targets()) {
-      printout.line(each.region() + ": " + Wording.constant(each.state()));
+      printout.line(each.region() + ": " + DisplayText.constant(each.state()));
     }
     if (route.equals(JobApi.PAUSE_JOB)) {
       printout.line("The data that has arrived is kept until you resume the job.");

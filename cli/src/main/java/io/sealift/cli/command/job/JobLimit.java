@@ -1,6 +1,6 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.argument.Priority;
+import io.sealift.cli.argument.PriorityConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -27,7 +27,7 @@ public final class JobLimit extends ClientCommand {
   @Option(
       names = "--priority",
       paramLabel = "0-9",
-      converter = Priority.class,
+      converter = PriorityConverter.class,
       description = "Higher runs first.")
   private @Nullable Integer priority;
 

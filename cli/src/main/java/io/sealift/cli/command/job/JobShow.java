@@ -2,7 +2,7 @@ package io.sealift.cli.command.job;
 
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.cli.command.JobWatcher;
-import io.sealift.cli.terminal.Details;
+import io.sealift.cli.terminal.DetailView;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.JobJson;
@@ -20,7 +20,7 @@ public final class JobShow extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     JobJson found = job.find(client);
     printout.result(found);
-    Details.of(found).lines(Instant.now()).forEach(printout::line);
+    DetailView.of(found).lines(Instant.now()).forEach(printout::line);
     JobWatcher.remedies(found).forEach(remedy -> printout.line(program().hint(remedy)));
   }
 }

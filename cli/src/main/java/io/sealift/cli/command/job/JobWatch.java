@@ -1,6 +1,6 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.command.FollowingCommand;
+import io.sealift.cli.command.JobWatchingCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.JobJson;
@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 
 /** {@code job watch}: follows a job to its end. */
 @Command(name = "watch", description = "Show a job's progress until it ends.")
-public final class JobWatch extends FollowingCommand {
+public final class JobWatch extends JobWatchingCommand {
   @Mixin private JobArgument job = new JobArgument();
 
   @Override

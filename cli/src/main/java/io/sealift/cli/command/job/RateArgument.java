@@ -1,17 +1,17 @@
 package io.sealift.cli.command.job;
 
-import io.sealift.cli.argument.ByteCount;
+import io.sealift.cli.argument.ByteCountConverter;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a rate as {@link ByteCount} does. {@code none} is 0 for the API. */
+/** Reads a rate as {@link ByteCountConverter} does. {@code none} is 0 for the API. */
 final class RateArgument implements ITypeConverter<Long> {
   private static final String NONE = "none";
 
   @Override
   public Long convert(String text) {
     try {
-      return text.equals(NONE) ? Long.valueOf(0) : new ByteCount().convert(text);
+      return text.equals(NONE) ? Long.valueOf(0) : new ByteCountConverter().convert(text);
     } catch (TypeConversionException e) {
       throw new TypeConversionException(e.getMessage() + "; none removes the limit");
     }

@@ -3,7 +3,7 @@ package io.sealift.cli.command.key;
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ApiRoute;
@@ -42,18 +42,22 @@ public final class KeyAction extends ClientCommand {
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
-    // Only the site can change its key ring. If it is offline, a disabling or deletion stays pending in the journal.
+    // Only the site can change its key ring. If it is offline, a disabling or deletion stays
+    // pending in the journal.
     boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
         withdraws
-            ? new Operations(this, client).awaitOrLeave(accepted)
-            : new Operations(this, client).await(accepted);
-    boolean isPending = !Operations.succeeded(operation);
+            ? new OperationWaiter(this, client).awaitOrLeave(accepted)
+            : new OperationWaiter(this, client).await(accepted);
+    boolean isPending = !OperationWaiter.succeeded(operation);
     Map<String, Object> behind = Map.of();
     if (isPending) {
-      behind = sites().behind(operation.region(), operation.waitingReason().orElse(""), STILL_USES);
+      behind =
+          sites()
+              .warnOfLaggingSites(
+                  operation.region(), operation.waitingReason().orElse(""), STILL_USES);
     } else if (withdraws) {
-      behind = sites().behind(operation.region()::equals, STILL_USES);
+      behind = sites().warnOfLaggingSites(operation.region()::equals, STILL_USES);
     } else {
       sites().await();
     }

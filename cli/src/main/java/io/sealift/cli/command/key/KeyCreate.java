@@ -1,8 +1,8 @@
 package io.sealift.cli.command.key;
 
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.KeyId;
@@ -47,7 +47,7 @@ public final class KeyCreate extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    String chosen = Regions.choose(client, Optional.ofNullable(region));
+    String chosen = RegionResolver.choose(client, Optional.ofNullable(region));
     Optional<KeyId> known = known(client, chosen);
     KeyId keyId = known.isPresent() ? known.get() : create(client, chosen);
     known.ifPresent(id -> note("region %s has your key %s already".formatted(chosen, name)));
@@ -73,7 +73,7 @@ public final class KeyCreate extends ClientCommand {
     Optional<String> text = description.isEmpty() ? Optional.empty() : Optional.of(description);
     NewKey key = new NewKey(chosen, Optional.ofNullable(name), text, Optional.empty());
     OperationAccepted accepted = client.call(KeyApi.CREATE_KEY, key);
-    new Operations(this, client).await(accepted);
+    new OperationWaiter(this, client).await(accepted);
     sites().await();
     return accepted.keyId().orElseThrow();
   }

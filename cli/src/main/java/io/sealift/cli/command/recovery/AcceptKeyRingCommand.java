@@ -1,8 +1,8 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.OperationAccepted;
@@ -34,9 +34,9 @@ public final class AcceptKeyRingCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
         client.call(
-            RecoveryApi.ACCEPT_KEY_RING.of(PathSteps.require("REGION", region)),
+            RecoveryApi.ACCEPT_KEY_RING.of(UrlPathIds.require("REGION", region)),
             new AcceptKeyRing(!yes));
-    AcceptStoreCommand.print(new Operations(this, client).await(begun), printout);
+    AcceptStoreCommand.print(new OperationWaiter(this, client).await(begun), printout);
     if (!yes) {
       throw CommandFailure.refused("nothing was given up: if no backup has these keys, add --yes");
     }

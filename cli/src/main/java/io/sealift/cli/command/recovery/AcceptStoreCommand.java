@@ -1,9 +1,9 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.cli.argument.PathSteps;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
-import io.sealift.cli.terminal.Printout;
+import io.sealift.cli.command.OperationWaiter;
+import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.OperationAccepted;
@@ -29,8 +29,8 @@ public final class AcceptStoreCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     OperationAccepted begun =
-        client.call(RecoveryApi.ACCEPT_STORE.of(PathSteps.require("REGION", region)));
-    print(new Operations(this, client).await(begun), printout);
+        client.call(RecoveryApi.ACCEPT_STORE.of(UrlPathIds.require("REGION", region)));
+    print(new OperationWaiter(this, client).await(begun), printout);
     printout.line(
         "Start the region's agents again (in a trial, restart 'up'). Your rules then copy their"
             + " versions back. For other images: "
@@ -43,7 +43,7 @@ public final class AcceptStoreCommand extends ClientCommand {
   }
 
   /** Prints the losses that an operation lists, and its result. */
-  static void print(OperationJson operation, Printout printout) {
+  static void print(OperationJson operation, CommandOutput printout) {
     operation.lines().orElse(List.of()).forEach(printout::line);
     printout.line(operation.result().orElse(""));
     printout.result(operation);

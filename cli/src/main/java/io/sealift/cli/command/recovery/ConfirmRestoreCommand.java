@@ -1,7 +1,7 @@
 package io.sealift.cli.command.recovery;
 
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
@@ -15,7 +15,7 @@ import io.sealift.protocol.api.RestoreJson.RegionComparison;
 import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.protocol.api.RestoreJson.SuspendedShare;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,7 +76,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
           "%s: \"%s %s\" of account %s was unfinished; check the key, and repeat the change"
               .formatted(
                   change.region(),
-                  Wording.constant(change.kind()),
+                  DisplayText.constant(change.kind()),
                   change.subject().orElse(""),
                   change.account()));
     }
@@ -120,10 +120,14 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         Map.of("confirmed", true),
         Map.of("recovered", answered.recovered().orElse(List.of())),
         confirmation,
-        sites().behind(region -> withdrawn > 0, "may still honour the withdrawn rights"));
+        sites()
+            .warnOfLaggingSites(region -> withdrawn > 0, "may still honour the withdrawn rights"));
   }
 
-  /** Confirms in two steps: first the sites, then all other rights. Otherwise a revoked key would work until the sites' revocation proofs arrive. */
+  /**
+   * Confirms in two steps: first the sites, then all other rights. Otherwise a revoked key would
+   * work until the sites' revocation proofs arrive.
+   */
   private RestoreJson confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
     // Older coordinators support neither revocation proofs nor the sites-only step.
@@ -139,7 +143,10 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     return answered;
   }
 
-  /** Waits until the readmitted sites have reported their images. Until then, an import would skip version numbers. */
+  /**
+   * Waits until the readmitted sites have reported their images. Until then, an import would skip
+   * version numbers.
+   */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {
     RestoreJson restore =
@@ -152,7 +159,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     if (!silent.isEmpty()) {
       printout.line(
           "No list of images has come from %s yet. Until then, new versions skip 1,000 numbers, because a site may have versions that the head office does not know."
-              .formatted(Wording.list(silent)));
+              .formatted(DisplayText.list(silent)));
     }
     return restore;
   }
@@ -167,7 +174,10 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     }
   }
 
-  /** Appends the {@code PROOF} cell to each row. {@code column} is the index of the cell with the right's name. */
+  /**
+   * Appends the {@code PROOF} cell to each row. {@code column} is the index of the cell with the
+   * right's name.
+   */
   private static List<List<String>> marked(
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> marked = new ArrayList<>();
@@ -188,7 +198,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   /** Polls the restore's status until no region matches {@code isAwaited}, or the timeout ends. */
   private static RestoreJson await(ApiClient client, Predicate<RegionComparison> isAwaited)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.POLL, TIMEOUT);
+    RetryLoop retries = new RetryLoop(Backoff.POLL, TIMEOUT);
     while (true) {
       RestoreJson restore = client.call(RecoveryApi.GET_RESTORE);
       if (restore.regions().stream().noneMatch(isAwaited) || retries.isOver()) {
@@ -246,12 +256,12 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   private static String numbers(List<Integer> versions) {
-    return versions.isEmpty() ? "-" : Wording.list(versions);
+    return versions.isEmpty() ? "-" : DisplayText.list(versions);
   }
 
   private static String gives(SuspendedAccessKey key) {
-    return key.scope().map(Wording::scope).orElse("role " + Wording.constant(key.role()))
-        + key.expiresAt().map(at -> ", expiry: " + Wording.expiry(at, Instant.now())).orElse("")
+    return key.scope().map(DisplayText::scope).orElse("role " + DisplayText.constant(key.role()))
+        + key.expiresAt().map(at -> ", expiry: " + DisplayText.expiry(at, Instant.now())).orElse("")
         + key.description().map(text -> " (" + text + ")").orElse("");
   }
 

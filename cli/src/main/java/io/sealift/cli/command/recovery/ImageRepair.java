@@ -1,8 +1,8 @@
 package io.sealift.cli.command.recovery;
 
 import io.sealift.cli.argument.ObjectArgument;
-import io.sealift.cli.command.FollowingCommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.command.JobWatchingCommand;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
       "Repair a damaged or lost image from a healthy copy, and show the progress.",
       "The image keeps its id, name, tags, shares and key."
     })
-public final class ImageRepair extends FollowingCommand {
+public final class ImageRepair extends JobWatchingCommand {
   /** The fields of {@code --json}. */
   private record Result(ImageId imageId, List<JobJson> jobs, boolean repaired) {}
 
@@ -74,7 +74,10 @@ public final class ImageRepair extends FollowingCommand {
     exitWith(code);
   }
 
-  /** Chooses the image to repair. Without {@code --region}, it is the version's only damaged or lost copy. */
+  /**
+   * Chooses the image to repair. Without {@code --region}, it is the version's only damaged or lost
+   * copy.
+   */
   private ImageJson broken(ImageFound found) throws CommandFailure {
     if (image.region().isPresent()) {
       return found.image();
@@ -86,7 +89,7 @@ public final class ImageRepair extends FollowingCommand {
     if (broken.size() > 1) {
       throw CommandFailure.usage(
           "--region: name one of: "
-              + Wording.list(broken.stream().map(ImageJson::region).toList()));
+              + DisplayText.list(broken.stream().map(ImageJson::region).toList()));
     }
     return broken.isEmpty() ? found.image() : broken.get(0);
   }

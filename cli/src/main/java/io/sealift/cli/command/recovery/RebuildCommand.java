@@ -1,16 +1,16 @@
 package io.sealift.cli.command.recovery;
 
-import io.sealift.cli.argument.PathSteps;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.argument.UrlPathIds;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationAccepted;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
@@ -40,7 +40,7 @@ public final class RebuildCommand extends ClientCommand {
   private record Report(
       RegionId region,
       CopyJobId operationId,
-      Open<OperationState> state,
+      OpenEnum<OperationState> state,
       Optional<String> result,
       Optional<String> failure,
       Optional<List<String>> lines) {
@@ -77,25 +77,27 @@ public final class RebuildCommand extends ClientCommand {
     Map<String, OperationAccepted> begun = new LinkedHashMap<>();
     Map<String, CommandFailure> failed = new LinkedHashMap<>();
     for (String region : wanted(client)) {
-      PathSteps.require("REGION", region);
+      UrlPathIds.require("REGION", region);
       try {
         begun.put(region, client.call(RecoveryApi.REBUILD_REGION.of(region), request));
       } catch (RestFailure e) {
-        // Record the refusal and continue, so that the rebuilds in other regions are still reported.
-        if (!e.refused() || (begun.isEmpty() && !e.isConflict())) {
+        // Record the refusal and continue, so that the rebuilds in other regions are still
+        // reported.
+        if (!e.isClientError() || (begun.isEmpty() && !e.isConflict())) {
           throw e;
         }
-        failed.put(region, CommandFailure.refused(program().after(e.reason(), e.remedy()), e));
+        failed.put(
+            region, CommandFailure.refused(program().appendRemedy(e.reason(), e.remedy()), e));
       }
     }
     List<OperationJson> reports = new ArrayList<>();
     for (String region : waitingLast(client, begun)) {
       OperationJson operation =
-          new Operations(this, client).ended(Objects.requireNonNull(begun.get(region)));
+          new OperationWaiter(this, client).awaitEnd(Objects.requireNonNull(begun.get(region)));
       reports.add(operation);
       print(operation);
-      if (!Operations.succeeded(operation)) {
-        failed.put(region, Operations.failure(operation));
+      if (!OperationWaiter.succeeded(operation)) {
+        failed.put(region, OperationWaiter.failure(operation));
       }
     }
     Optional<Boolean> waits =
@@ -113,21 +115,26 @@ public final class RebuildCommand extends ClientCommand {
     }
   }
 
-  /** Orders the regions with blocked rebuilds last, so that an offline region does not delay the other reports. */
+  /**
+   * Orders the regions with blocked rebuilds last, so that an offline region does not delay the
+   * other reports.
+   */
   private List<String> waitingLast(ApiClient client, Map<String, OperationAccepted> begun)
       throws IOException, InterruptedException {
     List<String> first = new ArrayList<>();
     List<String> last = new ArrayList<>();
     for (Map.Entry<String, OperationAccepted> each : begun.entrySet()) {
       boolean waits =
-          new Operations(this, client).current(each.getValue()).waitingReason().isPresent();
+          new OperationWaiter(this, client).current(each.getValue()).waitingReason().isPresent();
       (waits ? last : first).add(each.getKey());
     }
     first.addAll(last);
     return first;
   }
 
-  /** Merges the regions' failures into one, with a line for each. Keeps the exit code if all agree. */
+  /**
+   * Merges the regions' failures into one, with a line for each. Keeps the exit code if all agree.
+   */
   private static CommandFailure together(Map<String, CommandFailure> failed) {
     List<ExitCode> codes =
         failed.values().stream().map(CommandFailure::exitCode).distinct().toList();
@@ -142,7 +149,7 @@ public final class RebuildCommand extends ClientCommand {
     if (!regions.isEmpty()) {
       return regions.stream().distinct().toList();
     }
-    return Regions.all(client);
+    return RegionResolver.all(client);
   }
 
   private void print(OperationJson operation) {

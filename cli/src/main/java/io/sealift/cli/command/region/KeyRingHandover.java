@@ -23,7 +23,10 @@ import java.util.Optional;
  * @param file in base64
  */
 record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key, String file) {
-  /** Re-encrypts the region's newest key ring backup up to {@code at}. Without a time, it prefers a backup of the ring in use. */
+  /**
+   * Re-encrypts the region's newest key ring backup up to {@code at}. Without a time, it prefers a
+   * backup of the ring in use.
+   */
   static KeyRingHandover of(StoredBackups backups, RegionId region, Optional<Instant> at)
       throws IOException, InterruptedException, CommandFailure {
     List<BackupFileJson> files =
@@ -50,18 +53,22 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
     try {
       label = backups.open(chosen, content);
     } catch (IOException e) {
-      // Report a wrong recovery key, the usual cause. It is checked only now, because an old key may still open a backup.
+      // Report a wrong recovery key, the usual cause. It is checked only now, because an old key
+      // may still open a backup.
       StoredBackups unused = backups.requireCurrentKey();
       throw e;
     }
-    RecoveryKey key = RecoveryKey.draw();
+    RecoveryKey key = RecoveryKey.generate();
     byte[] file =
         SealedBackup.seal(label, key.publicHalf(), key.headOffice(), content.toByteArray());
     return new KeyRingHandover(
         chosen, new KeyRingId(label.series()), key, Base64.getEncoder().encodeToString(file));
   }
 
-  /** Appends the handover key to a join token. The joining machine never sends this suffix to the coordinator. */
+  /**
+   * Appends the handover key to a join token. The joining machine never sends this suffix to the
+   * coordinator.
+   */
   SiteApi.JoinTokenJson addTo(SiteApi.JoinTokenJson token) {
     String text = token.token() + key.tokenSuffix();
     return new SiteApi.JoinTokenJson(

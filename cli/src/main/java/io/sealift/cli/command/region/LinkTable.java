@@ -1,9 +1,9 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.cli.terminal.Printout;
-import io.sealift.client.report.Amounts;
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.LinkJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,7 +23,7 @@ public final class LinkTable {
    * One row for each link. If there are many, the unused links of a source share a row for each
    * state.
    */
-  public static void print(List<LinkJson> links, Printout printout) {
+  public static void print(List<LinkJson> links, CommandOutput printout) {
     Map<List<Object>, List<LinkJson>> groups = new LinkedHashMap<>();
     for (LinkJson link : links) {
       boolean shares =
@@ -54,14 +54,14 @@ public final class LinkTable {
         link.roundTripMicros()
             .map(micros -> String.format(Locale.ROOT, roundTrip, micros / 1000.0))
             .orElse("-"),
-        link.bytesPerSecond().map(Amounts::perSecond).orElse("-"),
+        link.bytesPerSecond().map(QuantityFormat::perSecond).orElse("-"),
         state(link));
   }
 
   private static String state(LinkJson link) {
     if (link.problem().isPresent()) {
       return "closed: %s (%s)"
-          .formatted(link.address().map(Open::text).orElse(""), link.problem().get());
+          .formatted(link.address().map(OpenEnum::text).orElse(""), link.problem().get());
     }
     return link.roundTripMicros().isPresent() ? "open" : "not probed yet";
   }

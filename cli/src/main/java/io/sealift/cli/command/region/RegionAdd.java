@@ -1,16 +1,16 @@
 package io.sealift.cli.command.region;
 
 import io.sealift.cli.argument.RecoveryKeyOption;
-import io.sealift.cli.argument.RegionOption;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionNameParser;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.Operations;
+import io.sealift.cli.command.OperationWaiter;
 import io.sealift.cli.command.account.AccountList;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.StoredBackups;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
@@ -18,7 +18,7 @@ import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.OperationAccepted;
 import io.sealift.protocol.api.OperationJson;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.RegionApi.AddedRegion;
 import io.sealift.protocol.api.RegionApi.NewRegion;
@@ -26,7 +26,7 @@ import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinTokenJson;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,10 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionAdd extends ClientCommand {
-  /** How long to wait for the old machine to count as dead. It exceeds an idle agent's heartbeat interval. */
+  /**
+   * How long to wait for the old machine to count as dead. It exceeds an idle agent's heartbeat
+   * interval.
+   */
   private static final Duration SILENCE = Duration.ofMinutes(4);
 
   @Parameters(paramLabel = "REGION", description = "Name of the region.")
@@ -88,7 +91,7 @@ public final class RegionAdd extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RegionId id = RegionOption.parse("REGION", region);
+    RegionId id = RegionNameParser.parse("REGION", region);
     if (force && !replace) {
       throw CommandFailure.usage("--force: needs --replace");
     }
@@ -98,7 +101,7 @@ public final class RegionAdd extends ClientCommand {
       replace(client, id);
       return;
     }
-    boolean exists = Regions.all(client).contains(id.value());
+    boolean exists = RegionResolver.all(client).contains(id.value());
     AddedRegion added = client.call(RegionApi.ADD_REGION, new NewRegion(id));
     String done = exists ? "Region %s exists.".formatted(id) : "Added region %s.".formatted(id);
     if (handover.isEmpty() && !client.call(SiteApi.LIST_CERTIFICATES).hasAuthority()) {
@@ -130,7 +133,10 @@ public final class RegionAdd extends ClientCommand {
     }
   }
 
-  /** Decrypts the key ring's backup before any change, so that a wrong key or a damaged backup has no effect. */
+  /**
+   * Decrypts the key ring's backup before any change, so that a wrong key or a damaged backup has
+   * no effect.
+   */
   private Optional<KeyRingHandover> openBackup(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
     Optional<RecoveryKey> key = recoveryKey.read(input());
@@ -150,7 +156,9 @@ public final class RegionAdd extends ClientCommand {
     note(
         "The keys of %s come from its backup of %s (%s)."
             .formatted(
-                id, ReadableTime.withSeconds(storedAt), Amounts.age(storedAt, Instant.now())));
+                id,
+                ReadableTime.withSeconds(storedAt),
+                QuantityFormat.age(storedAt, Instant.now())));
     if (!ring.source().inUse()) {
       note(
           program()
@@ -166,23 +174,26 @@ public final class RegionAdd extends ClientCommand {
     var request =
         new RegionApi.Replacement(Optional.of(force), handover.map(KeyRingHandover::ringId));
     OperationJson losses =
-        new Operations(this, client).await(replaceWhenSilent(client, id, request));
+        new OperationWaiter(this, client).await(replaceWhenSilent(client, id, request));
     losses.lines().orElse(List.of()).forEach(this::note);
     losses.result().ifPresent(this::note);
     printCommand(client, id, "The old machine of %s has no access any more.".formatted(id));
   }
 
-  /** Requests the replacement, and retries while the dead machine still counts as running. Gives up if an agent sends a new heartbeat. */
+  /**
+   * Requests the replacement, and retries while the dead machine still counts as running. Gives up
+   * if an agent sends a new heartbeat.
+   */
   private OperationAccepted replaceWhenSilent(
       ApiClient client, RegionId id, RegionApi.Replacement request)
       throws IOException, InterruptedException {
-    Retries retries = new Retries(Backoff.CONNECTION, SILENCE);
+    RetryLoop retries = new RetryLoop(Backoff.CONNECTION, SILENCE);
     List<Instant> heard = heartbeats(client, id);
     for (boolean isFirst = true; ; isFirst = false) {
       try {
         return client.call(RegionApi.REPLACE_MACHINE.of(id), request);
       } catch (RestFailure e) {
-        if (!e.is(Reason.AGENT_RUNS)
+        if (!e.is(RefusalReason.AGENT_RUNS)
             || retries.isOver()
             || !heard.containsAll(heartbeats(client, id))) {
           throw e;

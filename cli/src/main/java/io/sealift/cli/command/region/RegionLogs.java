@@ -1,11 +1,11 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.CheckLines;
+import io.sealift.cli.terminal.DoctorCheckFormatter;
 import io.sealift.client.ApiClient;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.DiagnosisApi;
@@ -13,7 +13,7 @@ import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
 import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
 import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
       "Administrators only."
     })
 public final class RegionLogs extends ClientCommand {
-  /** How long to wait for an offline site, because an agent that waits for its keys counts as offline but still responds. */
+  /**
+   * How long to wait for an offline site, because an agent that waits for its keys counts as
+   * offline but still responds.
+   */
   private static final Duration OFFLINE_WAIT = Duration.ofSeconds(4);
 
   @Parameters(paramLabel = "REGION", description = "The region to ask.")
@@ -37,10 +40,10 @@ public final class RegionLogs extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RegionId id = RegionOption.parse("REGION", region);
+    RegionId id = RegionNameParser.parse("REGION", region);
     client.call(DiagnosisApi.REQUEST_REGION_LOGS.of(id));
     long end = System.nanoTime() + OFFLINE_WAIT.toNanos();
-    Retries retries = new Retries(Backoff.REQUEST, Duration.ofMinutes(1));
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, Duration.ofMinutes(1));
     RegionLogsJson logs;
     do {
       retries.pause();
@@ -64,7 +67,7 @@ public final class RegionLogs extends ClientCommand {
     agent.log().forEach(printout::line);
     printout.line("");
     printout.line("It reports these checks. Text in quotation marks comes from the site.");
-    CheckLines.of(agent.checks()).forEach(printout::line);
+    DoctorCheckFormatter.of(agent.checks()).forEach(printout::line);
     printout.line("");
     for (AbsenceJson away : agent.absences()) {
       printout.line(
@@ -82,6 +85,6 @@ public final class RegionLogs extends ClientCommand {
         agent.answered()
             ? "Agent %s has answered just now.".formatted(agent.agentId())
             : "Agent %s %s. This is its last result, from %s."
-                .formatted(agent.agentId(), state, Amounts.age(agent.at(), Instant.now())));
+                .formatted(agent.agentId(), state, QuantityFormat.age(agent.at(), Instant.now())));
   }
 }

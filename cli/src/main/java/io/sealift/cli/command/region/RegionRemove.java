@@ -1,6 +1,6 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.cli.argument.RegionOption;
+import io.sealift.cli.argument.RegionNameParser;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -39,7 +39,7 @@ public final class RegionRemove extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RegionId id = RegionOption.parse("REGION", region);
+    RegionId id = RegionNameParser.parse("REGION", region);
     RegionRemovalJson losses = client.call(RegionApi.GET_REGION_REMOVAL.of(id));
     print(losses);
     if (dryRun) {

@@ -1,13 +1,13 @@
 package io.sealift.cli.command.region;
 
-import io.sealift.cli.argument.ByteCount;
-import io.sealift.cli.argument.Regions;
-import io.sealift.cli.argument.TimeArgument;
+import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.cli.argument.DurationArgument;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
-import io.sealift.client.report.Amounts;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.BandwidthCalendar.RateWindow;
@@ -77,32 +77,32 @@ public final class RegionSet extends ClientCommand {
   @Option(
       names = "--scrub-every",
       paramLabel = "TIME",
-      converter = Interval.class,
+      converter = ScrubIntervalConverter.class,
       description = "Time between checks for damage, as 12h or 7d; off stops them. At first 30d.")
   private @Nullable Long everySeconds;
 
   @Option(
       names = "--scrub-rate",
       paramLabel = "RATE",
-      converter = ByteCount.class,
+      converter = ByteCountConverter.class,
       description = "Bytes per second that a check reads, as 200M. At first 50M.")
   private @Nullable Long bytesPerSecond;
 
   @Option(
       names = "--max-offline",
       paramLabel = "TIME",
-      converter = OfflineLimit.class,
+      converter = OfflineLimitConverter.class,
       description =
           "Refuse reads and disk keys after this time without the head office, as 1h or 7d. At"
               + " first none.")
   private @Nullable Long maxOfflineSeconds;
 
   /** Reads a time as seconds. {@code none} is 0 for the API. */
-  static final class OfflineLimit implements ITypeConverter<Long> {
+  static final class OfflineLimitConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
       try {
-        return text.equals(NONE) ? 0 : TimeArgument.parse(text, 60, 366).toSeconds();
+        return text.equals(NONE) ? 0 : DurationArgument.parse(text, 60, 366).toSeconds();
       } catch (TypeConversionException e) {
         throw new TypeConversionException("must be none, or 1m to 366d with a unit s, m, h or d");
       }
@@ -110,14 +110,14 @@ public final class RegionSet extends ClientCommand {
   }
 
   /** Reads a time as seconds. {@code off} is 0 for the API. */
-  static final class Interval implements ITypeConverter<Long> {
+  static final class ScrubIntervalConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
       if (text.equals("off")) {
         return 0L;
       }
       try {
-        return TimeArgument.parse(text, 1, 366).toSeconds();
+        return DurationArgument.parse(text, 1, 366).toSeconds();
       } catch (TypeConversionException e) {
         throw new TypeConversionException("must be off, or 1s to 366d with a unit s, m, h or d");
       }
@@ -130,7 +130,7 @@ public final class RegionSet extends ClientCommand {
     boolean onlyShows = ApiJson.texts(change).isEmpty();
     if (onlyShows) {
       for (String region : regions) {
-        Regions.requireKnown(client, region);
+        RegionResolver.requireKnown(client, region);
       }
     } else {
       client.call(RegionApi.CHANGE_REGIONS, new RegionsChange(regions, change));
@@ -155,7 +155,7 @@ public final class RegionSet extends ClientCommand {
         maxOfflineSeconds == null
             ? Map.of()
             : sites()
-                .behind(
+                .warnOfLaggingSites(
                     region -> regions.contains(region.value()), "keeps its earlier offline limit"));
   }
 
@@ -194,7 +194,7 @@ public final class RegionSet extends ClientCommand {
 
   private static long rate(String option, String text) throws CommandFailure {
     try {
-      return text.equals("off") ? 0 : new ByteCount().convert(text);
+      return text.equals("off") ? 0 : new ByteCountConverter().convert(text);
     } catch (TypeConversionException e) {
       throw CommandFailure.usage("%s: '%s' %s, or off".formatted(option, text, e.getMessage()), e);
     }
@@ -231,12 +231,12 @@ public final class RegionSet extends ClientCommand {
   }
 
   public static String offlineLimit(RegionJson region) {
-    return region.maxOfflineSeconds().map(Amounts::duration).orElse(NONE);
+    return region.maxOfflineSeconds().map(QuantityFormat::duration).orElse(NONE);
   }
 
   /** Returns a rate of a calendar in words. */
   public static String limit(Optional<Long> rate) {
-    return rate.map(bytes -> bytes == 0 ? "no copies" : Amounts.perSecond(bytes))
+    return rate.map(bytes -> bytes == 0 ? "no copies" : QuantityFormat.perSecond(bytes))
         .orElse("no limit");
   }
 
@@ -245,6 +245,7 @@ public final class RegionSet extends ClientCommand {
         ? "off"
         : "every %s, at %s"
             .formatted(
-                Amounts.duration(scrub.everySeconds()), Amounts.perSecond(scrub.bytesPerSecond()));
+                QuantityFormat.duration(scrub.everySeconds()),
+                QuantityFormat.perSecond(scrub.bytesPerSecond()));
   }
 }

@@ -6,7 +6,7 @@ import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.model.Counted;
+import io.sealift.model.Plurals;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageApi.ImageDeletion;
 import io.sealift.protocol.api.ImageName;
@@ -46,7 +46,7 @@ public final class ImageDelete extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeginId(image.name())) {
+    if (!allVersions && ObjectFinder.Kind.IMAGE.mayBeIdPrefix(image.name())) {
       String id = image.id(client, ObjectFinder.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
@@ -74,12 +74,12 @@ public final class ImageDelete extends ClientCommand {
             .formatted(
                 shown,
                 image.region().map(region -> " in " + region).orElse(""),
-                Counted.of(deleted.deletedImages(), "copy", "copies")));
+                Plurals.of(deleted.deletedImages(), "copy", "copies")));
   }
 
   private Map<String, Object> sitesBehind() throws InterruptedException {
     return sites()
-        .behind(
+        .warnOfLaggingSites(
             region -> image.region().map(region.value()::equals).orElse(true),
             "still serves the image if it has it");
   }

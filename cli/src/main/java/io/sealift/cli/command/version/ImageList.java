@@ -1,12 +1,12 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ApiJson;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.Site;
+import io.sealift.client.site.SiteClient;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageApi.ImagesJson;
@@ -42,7 +42,8 @@ public final class ImageList extends ClientCommand {
   private record Images(List<Object> images, int total) {}
 
   /** One section of the list: the caller's images, or those shared with the caller. */
-  private record Part(boolean isShared, List<NameJson> names, List<ImageJson> images, int total) {}
+  private record Section(
+      boolean isShared, List<NameJson> names, List<ImageJson> images, int total) {}
 
   @Option(
       names = {"-r", "--region"},
@@ -73,8 +74,9 @@ public final class ImageList extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    // With --account, ask only the coordinator: a site lists just the images that this access key may read.
-    List<Part> parts =
+    // With --account, ask only the coordinator: a site lists just the images that this access key
+    // may read.
+    List<Section> parts =
         program().account().isPresent()
             ? read(client, printout.asJson())
             : hostSites(client)
@@ -82,7 +84,7 @@ public final class ImageList extends ClientCommand {
                     Optional.ofNullable(region), this::read, () -> read(client, printout.asJson()));
     List<Object> json = new ArrayList<>();
     List<NameJson> names = new ArrayList<>();
-    for (Part part : parts) {
+    for (Section part : parts) {
       for (NameJson named : part.names()) {
         if (isWanted(named.owner())) {
           String shown = prefix(part.isShared(), named.owner()) + named.name();
@@ -94,7 +96,8 @@ public final class ImageList extends ClientCommand {
     if (printout.asJson()) {
       printout.result(images(parts), Map.of("names", limited(json)));
     } else {
-      new NameTable(limited(names), Optional.ofNullable(region)).print(printout, Instant.now());
+      new ImageVersionTable(limited(names), Optional.ofNullable(region))
+          .print(printout, Instant.now());
       if (names.isEmpty() && name != null) {
         note(
             "no image is named \"%s\"%s"
@@ -109,48 +112,48 @@ public final class ImageList extends ClientCommand {
     }
   }
 
-  private List<Part> read(ApiClient client, boolean withImages)
+  private List<Section> read(ApiClient client, boolean withImages)
       throws IOException, InterruptedException, CommandFailure {
     if (region != null) {
       // An empty list would hide a mistyped region.
-      Regions.requireKnown(client, region);
+      RegionResolver.requireKnown(client, region);
     }
-    List<Part> parts = new ArrayList<>();
+    List<Section> parts = new ArrayList<>();
     for (boolean isShared : parts()) {
       ListFilter filter = filter(isShared);
-      boolean seesAll = isShared && !shared && overseer(client).isPresent();
+      boolean seesAll = isShared && !shared && administratorAccount(client).isPresent();
       List<NameJson> names =
           client.call(VersionApi.LIST_NAMES, seesAll ? filter.allAccounts() : filter).names();
       if (withImages) {
         ImagesJson page =
             client.call(ImageApi.LIST_IMAGES, region == null ? filter : filter.region(region));
-        parts.add(new Part(isShared, names, page.images(), page.total()));
+        parts.add(new Section(isShared, names, page.images(), page.total()));
       } else {
-        parts.add(new Part(isShared, names, List.of(), 0));
+        parts.add(new Section(isShared, names, List.of(), 0));
       }
     }
     return parts;
   }
 
-  private List<Part> read(Site site) throws IOException, InterruptedException {
+  private List<Section> read(SiteClient site) throws IOException, InterruptedException {
     if (limit != null && !limit.matches("[1-9][0-9]{0,8}")) {
       throw RestFailure.of(RefusedException.invalid("limit", "must be 1 or more").refusal());
     }
     Optional<String> bareName =
         Optional.ofNullable(name).map(given -> given.substring(given.indexOf('/') + 1));
-    SiteLists lists = new SiteLists(site.list(bareName), Optional.ofNullable(search));
-    List<Part> parts = new ArrayList<>();
+    SiteImageListing lists = new SiteImageListing(site.list(bareName), Optional.ofNullable(search));
+    List<Section> parts = new ArrayList<>();
     for (boolean isShared : parts()) {
       List<ImageJson> images = lists.images(isShared);
-      parts.add(new Part(isShared, lists.names(isShared), images, images.size()));
+      parts.add(new Section(isShared, lists.names(isShared), images, images.size()));
     }
     return parts;
   }
 
-  private Images images(List<Part> parts) {
+  private Images images(List<Section> parts) {
     List<Object> json = new ArrayList<>();
     int total = 0;
-    for (Part part : parts) {
+    for (Section part : parts) {
       total += part.total();
       for (ImageJson image : part.images()) {
         if (isWanted(image.owner())) {
@@ -188,7 +191,10 @@ public final class ImageList extends ClientCommand {
     return owner().map(account.value()::equals).orElse(true);
   }
 
-  /** Returns {@code OWNER/} for a shared image, so that scripts cannot mistake it for one of the caller's. */
+  /**
+   * Returns {@code OWNER/} for a shared image, so that scripts cannot mistake it for one of the
+   * caller's.
+   */
   private static String prefix(boolean isShared, AccountId owner) {
     return isShared ? owner + "/" : "";
   }

@@ -1,12 +1,12 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.cli.argument.DurationArgument;
 import io.sealift.cli.argument.KeyChoice;
 import io.sealift.cli.argument.RegionAndKey;
-import io.sealift.cli.argument.Regions;
-import io.sealift.cli.argument.TimeArgument;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TrustOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.trust.TrustFile;
@@ -21,7 +21,7 @@ import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.protocol.api.VersionApi.RuleTarget;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.publisher.PublisherKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ public final class ImageReplicate extends ClientCommand {
   @Option(
       names = "--max-wait",
       paramLabel = "TIME|forever",
-      converter = MaxWait.class,
+      converter = MaxWaitConverter.class,
       description =
           "Releases wait this long after the last contact with a region, and then leave it out; at"
               + " first 24h.")
@@ -111,7 +111,7 @@ public final class ImageReplicate extends ClientCommand {
   @Option(
       names = "--grace",
       paramLabel = "TIME",
-      converter = Grace.class,
+      converter = GracePeriodConverter.class,
       description = "Time until an old version is deleted, as 0s, 12h or 7d; at first 24h.")
   private @Nullable Long graceSeconds;
 
@@ -128,7 +128,7 @@ public final class ImageReplicate extends ClientCommand {
           "How copies and imports send blocks. auto, as at first: the cluster's settings decide,"
               + " and by default sites get patches; compact: imports also send patches on fast"
               + " links; plain or full: see 'image copy'.")
-  private @Nullable Transfer transfer;
+  private @Nullable TransferMode transfer;
 
   @Option(
       names = "--trust",
@@ -147,18 +147,18 @@ public final class ImageReplicate extends ClientCommand {
   private boolean stop;
 
   /** Reads a time as seconds. */
-  static final class Grace implements ITypeConverter<Long> {
+  static final class GracePeriodConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
-      return text.equals("0") ? 0 : TimeArgument.parse(text, 0, 366).toSeconds();
+      return text.equals("0") ? 0 : DurationArgument.parse(text, 0, 366).toSeconds();
     }
   }
 
   /** Reads a time as seconds, or {@code forever}. */
-  static final class MaxWait implements ITypeConverter<Long> {
+  static final class MaxWaitConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
-      return text.equals("forever") ? FOREVER : new Grace().convert(text);
+      return text.equals("forever") ? FOREVER : new GracePeriodConverter().convert(text);
     }
   }
 
@@ -184,10 +184,11 @@ public final class ImageReplicate extends ClientCommand {
     if (stop) {
       NameJson named =
           client.call(
-              VersionApi.STOP_REPLICATION, new NameChoice(NameLookup.reference(client, name)));
+              VersionApi.STOP_REPLICATION, new NameChoice(ImageNameLookup.reference(client, name)));
       sites().await();
       printout.result(named);
-      printout.line("%s has no rule now; %s".formatted(named.name(), NameTable.latest(named)));
+      printout.line(
+          "%s has no rule now; %s".formatted(named.name(), ImageVersionTable.latest(named)));
       return;
     }
     // Without an option, the command only shows the rule.
@@ -195,7 +196,9 @@ public final class ImageReplicate extends ClientCommand {
     List<RegionId> before =
         targets == null && removed == null
             ? List.of()
-            : NameLookup.find(client, name, 1).map(ImageReplicate::ruleRegions).orElse(List.of());
+            : ImageNameLookup.find(client, name, 1)
+                .map(ImageReplicate::ruleRegions)
+                .orElse(List.of());
     ReplicationPlan plan = client.call(VersionApi.REPLICATE_NAME, change);
     if (changes && !dryRun) {
       sites().await();
@@ -249,7 +252,7 @@ public final class ImageReplicate extends ClientCommand {
     Optional<String> count = Optional.ofNullable(keep).map(text -> text.split(",", -1)[0]);
     Optional<Long> wait = Optional.ofNullable(maxWaitSeconds);
     return new RuleChange(
-        NameLookup.reference(client, name),
+        ImageNameLookup.reference(client, name),
         targets == null ? Optional.empty() : Optional.of(RegionAndKey.allIn(targets).isPresent()),
         targets == null ? Optional.empty() : Optional.of(targets(client, targets)),
         noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
@@ -260,7 +263,7 @@ public final class ImageReplicate extends ClientCommand {
         wait.map(seconds -> seconds == FOREVER),
         Optional.ofNullable(graceSeconds),
         Optional.ofNullable(manual),
-        Optional.ofNullable(transfer).map(Transfer::word),
+        Optional.ofNullable(transfer).map(TransferMode::word),
         Optional.of(changesNothing),
         trust == null ? Optional.empty() : Optional.of(keys(trust)),
         added == null ? Optional.empty() : Optional.of(targets(client, added)),
@@ -291,7 +294,7 @@ public final class ImageReplicate extends ClientCommand {
         all.isEmpty()
             ? typed
             : RegionAndKey.expand(
-                typed, all.get(), all.get().equals(ALL) ? List.of() : Regions.all(client));
+                typed, all.get(), all.get().equals(ALL) ? List.of() : RegionResolver.all(client));
     List<RuleTarget> named = new ArrayList<>();
     for (String text : single) {
       RegionAndKey to = RegionAndKey.parse(text);
@@ -306,7 +309,7 @@ public final class ImageReplicate extends ClientCommand {
 
   private void print(ReplicationPlan plan) {
     String name = plan.after().name();
-    NameTable.rule(plan.after()).ifPresent(printout::line);
+    ImageVersionTable.rule(plan.after()).ifPresent(printout::line);
     String will = dryRun ? "would" : "will";
     print(plan.copies(), will + " copy " + name, "to", "");
     for (int number : plan.releases()) {
@@ -330,16 +333,18 @@ public final class ImageReplicate extends ClientCommand {
     regions.forEach(
         (version, where) ->
             printout.line(
-                "%s:%s %s %s".formatted(start, version, preposition, Wording.list(where) + end)));
+                "%s:%s %s %s"
+                    .formatted(start, version, preposition, DisplayText.list(where) + end)));
   }
 
   /** When an expired version is deleted, and why some of its images stay. */
   private String delay(VersionJson version) {
     StringBuilder text = new StringBuilder();
-    NameTable.timeUntilDeletion(version, Instant.now()).ifPresent(time -> text.append(" " + time));
+    ImageVersionTable.timeUntilDeletion(version, Instant.now())
+        .ifPresent(time -> text.append(" " + time));
     for (VersionCopy copy : version.regions()) {
       copy.reason()
-          .map(reason -> program().after(reason, copy.remedy()))
+          .map(reason -> program().appendRemedy(reason, copy.remedy()))
           .ifPresent(reason -> text.append("; %s: %s".formatted(copy.region(), reason)));
     }
     return text.toString();

@@ -42,6 +42,7 @@ public final class ImageUnshare extends ClientCommand {
   }
 
   private Map<String, Object> sitesBehind() throws InterruptedException {
-    return sites().behind(region -> true, "still honours the share if it has the image");
+    return sites()
+        .warnOfLaggingSites(region -> true, "still honours the share if it has the image");
   }
 }

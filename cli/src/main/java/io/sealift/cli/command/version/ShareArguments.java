@@ -47,10 +47,13 @@ final class ShareArguments {
     return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
   }
 
-  /** Returns the image reference for the API: a name, a version, or with {@code --region} an image id. */
+  /**
+   * Returns the image reference for the API: a name, a version, or with {@code --region} an image
+   * id.
+   */
   String reference(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (region == null) {
-      return NameLookup.reference(client, name);
+      return ImageNameLookup.reference(client, name);
     }
     if (!ImageName.hasVersion(name) && !ObjectFinder.Kind.IMAGE.hasIdForm(name)) {
       throw CommandFailure.usage(

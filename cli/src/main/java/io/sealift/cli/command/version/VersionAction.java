@@ -2,7 +2,7 @@ package io.sealift.cli.command.version;
 
 import io.sealift.cli.argument.ObjectFinder;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.terminal.Wording;
+import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -69,7 +69,7 @@ public class VersionAction extends ClientCommand {
     String reference =
         route.equals(VersionApi.ROLLBACK_VERSION)
             ? image.imageId().value()
-            : NameLookup.reference(client, version);
+            : ImageNameLookup.reference(client, version);
     NameJson named = client.call(route, new VersionChange(reference, force()));
     printout.result(named, Map.of("version", image.version()), awaitSites(named));
     boolean isOnlyAllowed =
@@ -86,7 +86,7 @@ public class VersionAction extends ClientCommand {
                 isOnlyAllowed
                     ? (image.withdrawn().orElse(false) ? "no longer withdrawn" : "queued")
                     : outcome,
-                NameTable.latest(named)));
+                ImageVersionTable.latest(named)));
     if (outcome.equals("withdrawn")) {
       adviseAfterWithdrawal(named, image);
     } else if (route.equals(VersionApi.RELEASE_VERSION) && !isOnlyAllowed) {
@@ -96,14 +96,14 @@ public class VersionAction extends ClientCommand {
               each ->
                   note(
                       "not yet in %s; hosts there keep their version until it arrives"
-                          .formatted(Wording.list(each.waitsFor()))));
+                          .formatted(DisplayText.list(each.waitsFor()))));
     }
   }
 
   private Map<String, Object> awaitSites(NameJson named) throws InterruptedException {
     if (route.equals(VersionApi.ROLLBACK_VERSION) || route.equals(VersionApi.WITHDRAW_VERSION)) {
       return sites()
-          .behind(
+          .warnOfLaggingSites(
               region ->
                   named.versions().stream()
                       .anyMatch(each -> regions(named, each.version()).contains(region.value())),
@@ -119,7 +119,10 @@ public class VersionAction extends ClientCommand {
     return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
   }
 
-  /** Blocks or unblocks the import of a build that has no version, for example a deleted one. Returns false for other actions, or an unknown build. */
+  /**
+   * Blocks or unblocks the import of a build that has no version, for example a deleted one.
+   * Returns false for other actions, or an unknown build.
+   */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {
     boolean isRelease = route.equals(VersionApi.RELEASE_VERSION);
@@ -140,7 +143,7 @@ public class VersionAction extends ClientCommand {
         (isRelease
                 ? "%s was deleted; its build may be imported again; %s"
                 : "there is no %s; its import is refused from now on; %s")
-            .formatted(version, NameTable.latest(named)));
+            .formatted(version, ImageVersionTable.latest(named)));
     return true;
   }
 

@@ -1,6 +1,6 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.command.CommandFailures;
+import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ImageNames;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
@@ -8,7 +8,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.serve.NbdDisks;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -35,7 +35,8 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
-    // Also probe a name that must not exist: other NBD servers serve their disk under any export name.
+    // Also probe a name that must not exist: other NBD servers serve their disk under any export
+    // name.
     Optional<String> problem =
         problem(export, sizeBytes)
             .or(
@@ -58,9 +59,12 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     }
   }
 
-  /** Connects to the export, and returns why it is unusable. It has no timeout, because the server may be waiting for a copy's source. */
+  /**
+   * Connects to the export, and returns why it is unusable. It has no timeout, because the server
+   * may be waiting for a copy's source.
+   */
   private static Optional<String> problem(NbdAddress export, long sizeBytes) {
-    try (OpenedFile socket = OpenedFile.of(export.socket().toAbsolutePath());
+    try (SymlinkSafeFile socket = SymlinkSafeFile.of(export.socket().toAbsolutePath());
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket.path()))) {
       NbdClient server = NbdClient.open(channel, export.export());
       server.disconnect();
@@ -68,7 +72,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
           ? Optional.empty()
           : Optional.of("it has another disk");
     } catch (IOException e) {
-      return Optional.of(CommandFailures.message(e));
+      return Optional.of(CommandErrorHandler.message(e));
     }
   }
 }

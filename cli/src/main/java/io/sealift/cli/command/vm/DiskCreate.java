@@ -2,8 +2,8 @@ package io.sealift.cli.command.vm;
 
 import io.sealift.cli.argument.ObjectArgument;
 import io.sealift.cli.argument.PathConverter;
-import io.sealift.cli.argument.ReadableImage;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.ReadableImageLookup;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TrustOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -15,16 +15,16 @@ import io.sealift.client.remote.RemoteImages;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.report.ProgressDisplay;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionApi.ImageFound;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskPassphrase;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
@@ -65,7 +65,7 @@ public final class DiskCreate extends ClientCommand {
       description =
           "Copy nothing: the disk reads the image from this socket of 'image serve'. It holds the"
               + " image until 'disk detach'.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path socket;
 
   @Option(
@@ -84,8 +84,8 @@ public final class DiskCreate extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     checkOptions();
-    TrustOption.Check check = trust.open(notes());
-    Sites sites = hostSites(client);
+    TrustOption.ImageVerifier check = trust.open(notes());
+    SiteRequestRouter sites = hostSites(client);
     ImageFound found =
         sites.ask(source.region(), site -> site.readable(source.name()), () -> find(client));
     noteVersion(found);
@@ -96,7 +96,7 @@ public final class DiskCreate extends ClientCommand {
       requireHeadOffice(client, image);
     }
     List<VmDiskFile> disks = new ArrayList<>();
-    try (NewDisks files = new NewDisks(new DiskHolds(client), notes(), program())) {
+    try (StagedDisks files = new StagedDisks(new DiskHolds(client), notes(), program())) {
       for (int number = 0; number < image.disks().size(); number++) {
         files.reserve(file(number));
       }
@@ -116,7 +116,7 @@ public final class DiskCreate extends ClientCommand {
           "this image needs UEFI; add --boot uefi to virt-install, or -bios"
               + " /usr/share/ovmf/OVMF.fd to QEMU");
     }
-    new DiskReport(spec(), printout)
+    new VmDiskPrinter(spec(), printout)
         .print(
             disks, disk -> "created %s from %s".formatted(disk.path(), ImageNames.version(image)));
   }
@@ -128,19 +128,22 @@ public final class DiskCreate extends ClientCommand {
     if (!output.toString().endsWith(EXTENSION)) {
       throw CommandFailure.usage("--output: the name must end in " + EXTENSION);
     }
-    if (!ForeignText.isPrintable(output.toAbsolutePath().toString())) {
-      throw CommandFailure.usage("--output: " + ForeignText.REFUSAL);
+    if (!TextSanitizer.isPrintable(output.toAbsolutePath().toString())) {
+      throw CommandFailure.usage("--output: " + TextSanitizer.REFUSAL);
     }
   }
 
-  /** Looks the image up at the coordinator. The region is never guessed, because the disk will always need that region's key. */
+  /**
+   * Looks the image up at the coordinator. The region is never guessed, because the disk will
+   * always need that region's key.
+   */
   private ImageFound find(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (source.region().isPresent()) {
-      Regions.requireKnown(client, source.region().get());
+      RegionResolver.requireKnown(client, source.region().get());
     }
-    Optional<String> region = Regions.forReading(client, source.region(), source.name());
-    ImageFound found = ReadableImage.image(client, source.name(), region);
+    Optional<String> region = RegionResolver.forReading(client, source.region(), source.name());
+    ImageFound found = ReadableImageLookup.image(client, source.name(), region);
     ImageJson image = found.image();
     if (image.disks().isEmpty()) {
       throw CommandFailure.refused(
@@ -165,14 +168,15 @@ public final class DiskCreate extends ClientCommand {
     return VmDiskFile.pathOf(output, number);
   }
 
-  private VmDiskFile write(Sites sites, ImageJson image, int number)
+  private VmDiskFile write(SiteRequestRouter sites, ImageJson image, int number)
       throws IOException, InterruptedException, CommandFailure {
     ImageId imageId = image.imageId();
     UUID diskId = UUID.randomUUID();
     Optional<DiskPassphrase> secret =
         plain ? Optional.empty() : Optional.of(newKey(sites, image, diskId));
     VmDiskWriter writer =
-        new VmDiskWriter(NewDisks.unfinished(file(number)), secret.map(DiskPassphrase::passphrase));
+        new VmDiskWriter(
+            StagedDisks.unfinished(file(number)), secret.map(DiskPassphrase::passphrase));
     if (socket == null) {
       copy(sites, image, number, writer);
     } else {
@@ -199,7 +203,7 @@ public final class DiskCreate extends ClientCommand {
             secret.map(DiskPassphrase::wrapped)));
   }
 
-  private DiskPassphrase newKey(Sites sites, ImageJson image, UUID diskId)
+  private DiskPassphrase newKey(SiteRequestRouter sites, ImageJson image, UUID diskId)
       throws IOException, InterruptedException, CommandFailure {
     return sites.call(
         image.region().value(),
@@ -220,18 +224,18 @@ public final class DiskCreate extends ClientCommand {
     return image
         .keyId()
         .filter(own -> !own.is(KeyReference.SERVICE))
-        .map(Open::text)
+        .map(OpenEnum::text)
         .orElse("service");
   }
 
-  private void copy(Sites sites, ImageJson image, int number, VmDiskWriter writer)
+  private void copy(SiteRequestRouter sites, ImageJson image, int number, VmDiskWriter writer)
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImages images =
             new RemoteImages(sites, image.region().value(), any -> true, notes());
         RemoteImage opened = images.open(image.imageId())) {
       String work = String.valueOf(file(number).getFileName());
-      new CopiedDisk(opened.disk(number, Optional.of(image.disks().get(number).digest())))
+      new RemoteDiskCopier(opened.disk(number, Optional.of(image.disks().get(number).digest())))
           .writeTo(writer, (done, total) -> display.report(work, "writing", done, total));
     } catch (FailureException e) {
       throw new CommandFailure(

@@ -5,7 +5,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImageJson.ImageHold;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.message.Quotation;
+import io.sealift.protocol.message.UntrustedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ public final class DiskDetach extends ClientCommand {
     if (!all.isEmpty()) {
       throw CommandFailure.refused(
               "the hold is for a disk that was at %s"
-                  .formatted(Quotation.value(DiskHolds.placeOf(all.get(0)))))
+                  .formatted(UntrustedText.value(DiskHolds.placeOf(all.get(0)))))
           .with(
               Remedy.of(
                   "if that disk is gone, run",

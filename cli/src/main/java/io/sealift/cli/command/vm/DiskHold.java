@@ -1,7 +1,7 @@
 package io.sealift.cli.command.vm;
 
 import io.sealift.cli.argument.PathConverter;
-import io.sealift.cli.argument.ReadableImage;
+import io.sealift.cli.argument.ReadableImageLookup;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.format.VmDiskWriter;
@@ -33,7 +33,7 @@ public final class DiskHold extends ClientCommand {
       description =
           "First link the disk to this socket, and to the present copy of its version. Stop the VM"
               + " before.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private @Nullable Path socket;
 
   @Override
@@ -49,11 +49,15 @@ public final class DiskHold extends ClientCommand {
     printout.line("%s holds image %s".formatted(file, disk.content().imageId()));
   }
 
-  /** Links the disk to the socket and the current copy of its version, and moves its hold. Safe to repeat after an interruption. */
+  /**
+   * Links the disk to the socket and the current copy of its version, and moves its hold. Safe to
+   * repeat after an interruption.
+   */
   private VmDiskFile relink(ApiClient client, VmDiskFile disk, Path socket)
       throws IOException, InterruptedException, CommandFailure {
     ImageJson image =
-        ReadableImage.image(client, disk.content().image(), Optional.of(disk.content().region()))
+        ReadableImageLookup.image(
+                client, disk.content().image(), Optional.of(disk.content().region()))
             .image();
     int number =
         image.disks().stream()

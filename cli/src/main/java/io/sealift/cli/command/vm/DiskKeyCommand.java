@@ -4,7 +4,7 @@ import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,7 +19,7 @@ public final class DiskKeyCommand extends ClientCommand {
   @Parameters(
       paramLabel = "FILE",
       description = "The disk. FILE.key must be next to it.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private Path file = Path.of("");
 
   @Override
@@ -34,7 +34,7 @@ public final class DiskKeyCommand extends ClientCommand {
     printout.result(Map.of("passphrase", passphrase));
     if (!printout.asJson()) {
       // A line feed would become a part of the passphrase.
-      spec().commandLine().getOut().append(ForeignText.printable(passphrase)).flush();
+      spec().commandLine().getOut().append(TextSanitizer.printable(passphrase)).flush();
     }
   }
 }

@@ -21,7 +21,7 @@ public final class DiskShow extends ClientCommand {
   @Parameters(
       paramLabel = "FILE",
       description = "The system disk. Further disks of its image beside it are shown, too.",
-      converter = PathConverter.Anywhere.class)
+      converter = PathConverter.Unrestricted.class)
   private Path file = Path.of("");
 
   @Override
@@ -32,7 +32,7 @@ public final class DiskShow extends ClientCommand {
     }
     ImageId image = disks.get(0).content().imageId();
     disks.removeIf(disk -> !disk.content().imageId().equals(image));
-    new DiskReport(spec(), printout)
+    new VmDiskPrinter(spec(), printout)
         .print(
             disks,
             disk ->

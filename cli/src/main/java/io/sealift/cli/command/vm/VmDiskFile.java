@@ -5,7 +5,7 @@ import io.sealift.client.RestFailure;
 import io.sealift.client.UpgradeNeededException;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.report.CommandFailure;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.ImageId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.release.NewerReleaseException;
@@ -16,9 +16,9 @@ import io.sealift.protocol.message.UnknownFields;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskKey;
 import io.sealift.runtime.file.AtomicFile;
-import io.sealift.runtime.file.CompanionFile;
 import io.sealift.runtime.file.Directories;
-import io.sealift.runtime.privilege.OpenedFile;
+import io.sealift.runtime.file.SidecarFile;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,8 +41,8 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /**
    * The JSON content of {@code FILE.key}.
- *
- * @param diskId also the UUID of the disk's secret in libvirt
+   *
+   * @param diskId also the UUID of the disk's secret in libvirt
    * @param image the version, as {@code web:7}
    * @param digest of a linked disk's backing file
    * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
@@ -62,13 +62,13 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   static Path keyFileOf(Path disk) {
-    return CompanionFile.of(disk, ".key");
+    return SidecarFile.of(disk, ".key");
   }
 
   /** Reads the key file of a disk. The disk itself may be missing or unreadable. */
   static VmDiskFile read(Path disk) throws IOException, CommandFailure {
     Path file = keyFileOf(disk);
-    try (InputStream input = OpenedFile.newInputStream(file)) {
+    try (InputStream input = SymlinkSafeFile.newInputStream(file)) {
       return new VmDiskFile(disk, CODEC.decode(input.readNBytes(MAX_KEY_FILE_BYTES)));
     } catch (NoSuchFileException e) {
       throw CommandFailure.notFound(
@@ -119,7 +119,7 @@ record VmDiskFile(Path path, KeyFile content) {
     // The header begins with the magic number, the version and the offset of the backing file's
     // name.
     int length = 2 * Long.BYTES;
-    try (InputStream input = OpenedFile.newInputStream(path)) {
+    try (InputStream input = SymlinkSafeFile.newInputStream(path)) {
       ByteBuffer header = ByteBuffer.wrap(input.readNBytes(length));
       if (header.limit() < length || header.getInt() != Qcow2Layout.MAGIC) {
         throw CommandFailure.refused(path + " is not a qcow2 file");
@@ -129,7 +129,7 @@ record VmDiskFile(Path path, KeyFile content) {
   }
 
   /** Asks the region to unwrap the passphrase. Empty for a plain disk. */
-  Optional<String> passphrase(Sites sites)
+  Optional<String> passphrase(SiteRequestRouter sites)
       throws IOException, InterruptedException, CommandFailure {
     if (content.wrapped().isEmpty()) {
       return Optional.empty();

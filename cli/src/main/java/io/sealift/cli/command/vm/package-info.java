@@ -1,5 +1,6 @@
 /**
- * The commands for the disks of VMs. They start no VM, and read images through {@code client.remote}.
+ * The commands for the disks of VMs. They start no VM, and read images through {@code
+ * client.remote}.
  */
 @NullMarked
 package io.sealift.cli.command.vm;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.cli.WithCoordinator;
-import io.sealift.cli.argument.Regions;
+import io.sealift.cli.argument.RegionResolver;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
-import io.sealift.client.report.Notes;
-import io.sealift.client.site.Sites;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.model.RegionId;
 import io.sealift.security.signature.AccessKey;
@@ -39,13 +39,13 @@ final class KnownRegionTest extends WithCoordinator {
     engine.imported(ALICE, "south", "web");
     json("image replicate web --to all");
 
-    assertThat(Regions.forNewVersion(client(), Optional.empty(), "web")).isEqualTo("south");
+    assertThat(RegionResolver.forNewVersion(client(), Optional.empty(), "web")).isEqualTo("south");
   }
 
   @Test
   void aReaderTakesTheOnlyCopyAndListsSeveral() throws Exception {
     imported("web");
-    assertThat(Regions.forReading(client(), Optional.empty(), "web")).contains("north");
+    assertThat(RegionResolver.forReading(client(), Optional.empty(), "web")).contains("north");
 
     json("image replicate web --to west");
 
@@ -55,11 +55,13 @@ final class KnownRegionTest extends WithCoordinator {
   @Test
   void aHostKnowsItsRegionWithoutTheHeadOffice() throws Exception {
     useKeyOfWest();
-    Sites sites = new Sites(client().withTimeout(Duration.ZERO), Map.of(), Notes.to(line -> {}));
+    SiteRequestRouter sites =
+        new SiteRequestRouter(
+            client().withTimeout(Duration.ZERO), Map.of(), UserMessages.to(line -> {}));
     assertThat(sites.regions()).containsExactly("west");
     proxy.refuse("GET .*", 503, 1000);
 
-    assertThat(Regions.ofHost(sites)).isEqualTo("west");
+    assertThat(RegionResolver.ofHost(sites)).isEqualTo("west");
   }
 
   @Test
@@ -69,14 +71,14 @@ final class KnownRegionTest extends WithCoordinator {
     json("image replicate web --to all");
     useKeyOfWest();
     List<String> lines = new ArrayList<>();
-    Notes notes =
-        Notes.to(
+    UserMessages notes =
+        UserMessages.to(
             line -> {
               lines.add(line);
               engine.recover("west");
             });
 
-    new FollowedName(client(), "web").await(new RegionId("west"), notes);
+    new FollowedImageLookup(client(), "web").await(new RegionId("west"), notes);
 
     assertThat(lines.get(0)).startsWith("waiting for web to arrive in west");
     assertThat(json("image show web").get("status").asText()).isEqualTo("AVAILABLE");

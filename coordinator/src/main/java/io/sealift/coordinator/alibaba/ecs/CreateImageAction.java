@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -56,7 +56,7 @@ record CreateImageAction(EcsServices services) {
         .unsupported("DetectionStrategy");
   }
 
-  private CompletionStage<Fields> create(RpcCall call) {
+  private CompletionStage<ResponseFields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     CreateImageRequest request =
         new CreateImageRequest(
@@ -74,7 +74,7 @@ record CreateImageAction(EcsServices services) {
               CreateImageRules.create(
                   state, services.policy(), call.account(), request, call.now()));
     }
-    return call.send(new CreateImage(request), id -> new Fields().put("ImageId", id));
+    return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
 
   /** Returns the snapshots. The system disk is first, then the data disks by device. */

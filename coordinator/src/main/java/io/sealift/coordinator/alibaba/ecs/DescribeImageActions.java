@@ -1,15 +1,15 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.List;
 record DescribeImageActions(EcsServices services) {
   void addTo(ProductActions actions) {
     actions
-        .look("DescribeImages", this::describe)
+        .read("DescribeImages", this::describe)
         .required("RegionId")
         .honoured(
             "Status",
@@ -52,10 +52,10 @@ record DescribeImageActions(EcsServices services) {
             400,
             "InvalidInstanceType.ValueNotSupported",
             "The specified InstanceType is not supported.");
-    actions.look("DescribeImageFromFamily", this::fromFamily).required("RegionId", "ImageFamily");
+    actions.read("DescribeImageFromFamily", this::fromFamily).required("RegionId", "ImageFamily");
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     RegionId region = services.region(call.parameters());
     ImageFilter filter = ImageFilter.of(call.parameters(), region, call.account());
     if (call.isDryRun()) {
@@ -64,13 +64,14 @@ record DescribeImageActions(EcsServices services) {
     return services.read(state -> page(state, call, region, filter));
   }
 
-  private Fields page(ClusterState state, RpcCall call, RegionId region, ImageFilter filter) {
+  private ResponseFields page(
+      ClusterState state, RpcCall call, RegionId region, ImageFilter filter) {
     List<Image> found = filter.images(state);
     List<Image> all =
         call.identity().scope().map(scope -> scope.select(call.account(), found)).orElse(found);
     String scope = EcsServices.listOf("images", call.account(), region);
     Paging.Page<Image> page =
-        Paging.either(call.parameters(), scope, all, DescribeImageActions::place);
+        Paging.byTokenOrNumber(call.parameters(), scope, all, DescribeImageActions::place);
     page.head().put("RegionId", region.value());
     return page.list("Images", "Image", fields(state, call)::of);
   }
@@ -83,21 +84,21 @@ record DescribeImageActions(EcsServices services) {
     return new ImageFields(state, services.progress(), call.account(), call.now());
   }
 
-  private Fields fromFamily(RpcCall call) {
+  private ResponseFields fromFamily(RpcCall call) {
     RegionId region = services.region(call.parameters());
     String name = call.required("ImageFamily");
     return name.contains("/")
-        ? new Fields()
+        ? new ResponseFields()
         : services.read(state -> latest(state, call, region, name));
   }
 
-  private Fields latest(ClusterState state, RpcCall call, RegionId region, String name) {
-    return new NamedVersions(state, new NameId(call.account(), name))
+  private ResponseFields latest(ClusterState state, RpcCall call, RegionId region, String name) {
+    return new ImageVersions(state, new ImageNameId(call.account(), name))
         .latestIn(region)
         .filter(call.identity()::covers)
         .filter(image -> ImageStatuses.of(state, image) == ImageStatus.AVAILABLE)
         .map(image -> fields(state, call).of(image).put("ImageFamily", name))
-        .map(image -> new Fields().put("Image", image))
-        .orElseGet(Fields::new);
+        .map(image -> new ResponseFields().put("Image", image))
+        .orElseGet(ResponseFields::new);
   }
 }

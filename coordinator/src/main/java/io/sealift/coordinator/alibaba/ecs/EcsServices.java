@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.progress.LiveAgents;
@@ -31,8 +31,8 @@ public record EcsServices(
       "ImportImage and ExportImage are not supported, because Sealift has no OSS. Use the commands"
           + " \"sealift image import\" and \"sealift image export\".";
 
-  public void addTo(RpcActions all) {
-    ProductActions actions = new ProductActions(all, Product.ECS);
+  public void addTo(RpcActionRegistry all) {
+    ProductActions actions = new ProductActions(all, AlibabaProduct.ECS);
     new RegionActions(this).addTo(actions);
 
     new DescribeImageActions(this).addTo(actions);
@@ -40,8 +40,8 @@ public record EcsServices(
     new ImageActions(this).addTo(actions);
     new SnapshotActions(this).addTo(actions);
     new TagActions(this).addTo(actions);
-    all.refuse(Product.ECS, "ImportImage", NO_OSS);
-    all.refuse(Product.ECS, "ExportImage", NO_OSS);
+    all.refuse(AlibabaProduct.ECS, "ImportImage", NO_OSS);
+    all.refuse(AlibabaProduct.ECS, "ExportImage", NO_OSS);
   }
 
   public <T> T read(Function<ClusterState, T> question) {

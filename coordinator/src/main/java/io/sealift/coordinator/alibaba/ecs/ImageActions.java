@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -10,8 +10,8 @@ import io.sealift.coordinator.command.CatalogCommand.CancelCopy;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
 import io.sealift.coordinator.command.CatalogCommand.ImageChange;
 import io.sealift.coordinator.command.CatalogCommand.ModifyImage;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
 import io.sealift.coordinator.command.CatalogCommand.ShareImage;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
 import io.sealift.coordinator.rules.CopyRules;
@@ -77,23 +77,27 @@ record ImageActions(EcsServices services) {
             "ForbiddenParameter.LaunchPermission",
             "The specified parameter LaunchPermission is forbidden.");
     actions
-        .look("DescribeImageSharePermission", this::shares)
+        .read("DescribeImageSharePermission", this::shares)
         .required("RegionId", "ImageId")
         .honoured("PageNumber", "PageSize", "DryRun");
   }
 
-  private CompletionStage<Fields> delete(RpcCall call) {
+  private CompletionStage<ResponseFields> delete(RpcCall call) {
     Optional<String> region = Optional.of(services.region(call.parameters()).value());
     DeleteImage command =
         new DeleteImage(
-            region, call.required("ImageId"), Retention.KEEP, call.parameters().flag("Force"));
+            region,
+            call.required("ImageId"),
+            SnapshotRetention.KEEP,
+            call.parameters().flag("Force"));
     if (call.isDryRun()) {
-      throw services.dryRun(state -> DeletionRules.image(state, call.account(), command));
+      throw services.dryRun(
+          state -> DeletionRules.requireDeletableImage(state, call.account(), command));
     }
     return call.send(command);
   }
 
-  private CompletionStage<Fields> modify(RpcCall call) {
+  private CompletionStage<ResponseFields> modify(RpcCall call) {
     RpcParameters given = call.parameters();
     ImageChange change =
         new ImageChange(
@@ -113,7 +117,7 @@ record ImageActions(EcsServices services) {
     return call.send(new ModifyImage(change));
   }
 
-  private CompletionStage<Fields> share(RpcCall call) {
+  private CompletionStage<ResponseFields> share(RpcCall call) {
     RpcParameters given = call.parameters();
     if (given.flag("IsPublic").orElse(false)) {
       throw new RpcException(
@@ -129,12 +133,12 @@ record ImageActions(EcsServices services) {
             given.list("RemoveAccount"));
     if (call.isDryRun()) {
       throw services.dryRun(
-          state -> ImageRules.toShare(state, services.policy(), call.account(), command));
+          state -> ImageRules.checkShare(state, services.policy(), call.account(), command));
     }
     return call.send(command);
   }
 
-  private Fields shares(RpcCall call) {
+  private ResponseFields shares(RpcCall call) {
     RegionId region = services.region(call.parameters());
     String id = call.required("ImageId");
     if (call.isDryRun()) {
@@ -153,17 +157,19 @@ record ImageActions(EcsServices services) {
                 () ->
                     new RpcException(
                         404, "InvalidImageId.NotFound", "The specified ImageId does not exist."));
-    Paging.Page<Share> page = Paging.numbered(call.parameters(), shares);
+    Paging.Page<Share> page = Paging.byNumber(call.parameters(), shares);
     page.head().put("RegionId", region.value()).put("ImageId", id);
     return page.list("Accounts", "Account", ImageActions::fields)
         .list("ShareGroups", "ShareGroup", Stream.of());
   }
 
-  private static Fields fields(Share share) {
-    return new Fields().put("AliyunId", share.account().value()).put("SharedTime", share.since());
+  private static ResponseFields fields(Share share) {
+    return new ResponseFields()
+        .put("AliyunId", share.account().value())
+        .put("SharedTime", share.since());
   }
 
-  private CompletionStage<Fields> copy(RpcCall call) {
+  private CompletionStage<ResponseFields> copy(RpcCall call) {
     RpcParameters given = call.parameters();
     CopyTargetRequest target =
         new CopyTargetRequest(
@@ -189,10 +195,12 @@ record ImageActions(EcsServices services) {
     }
     return call.send(
         new SubmitCopy(request, options),
-        job -> new Fields().put("ImageId", services.target(job).imageId().orElseThrow().value()));
+        job ->
+            new ResponseFields()
+                .put("ImageId", services.target(job).imageId().orElseThrow().value()));
   }
 
-  private CompletionStage<Fields> cancelCopy(RpcCall call) {
+  private CompletionStage<ResponseFields> cancelCopy(RpcCall call) {
     return call.send(new CancelCopy(call.required("RegionId"), call.required("ImageId")));
   }
 }

@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.ecs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.state.Image;
@@ -45,7 +45,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
     return (bytes + GIB - 1) / GIB;
   }
 
-  Fields of(Image found) {
+  ResponseFields of(Image found) {
     Image image = found.seenBy(viewer);
     ImageProfile profile = ImageProfile.of(state, image.imageId());
     Traits traits = profile.traits();
@@ -53,7 +53,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
     int percent = percent(image, making);
     boolean own = image.account().equals(viewer);
     String platform = traits.platform().orElse(Build.DEFAULT_PLATFORM);
-    return new Fields()
+    return new ResponseFields()
         .put("ImageId", image.imageId().value())
         .put("ImageName", image.attributes().name())
         .put("Description", image.attributes().description().orElse(""))
@@ -69,7 +69,8 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .put("Architecture", traits.architecture().orElse(Build.DEFAULT_ARCHITECTURE))
         .put("BootMode", traits.bootMode().orElse(Build.DEFAULT_BOOT_MODE))
         .put("LicenseType", traits.licenseType())
-        .put("SecureBootOptions", new Fields().put("SecureBootSupport", traits.secureBoot()))
+        .put(
+            "SecureBootOptions", new ResponseFields().put("SecureBootSupport", traits.secureBoot()))
         .put("ProductCode", "")
         .put("Usage", "none")
         .put("CreationTime", image.createdAt())
@@ -88,7 +89,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .tags(image.attributes().tags())
         .put(
             "Features",
-            new Fields()
+            new ResponseFields()
                 .put("NvmeSupport", traits.nvmeSupport().orElse("unsupported"))
                 .put("ImdsSupport", traits.imdsSupport().orElse("v1")));
   }
@@ -116,17 +117,17 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
         .orElse(0L);
   }
 
-  private Stream<Fields> disks(Image image, int percent, Optional<TargetProgress> making) {
+  private Stream<ResponseFields> disks(Image image, int percent, Optional<TargetProgress> making) {
     long remaining = making.flatMap(TargetProgress::etaSeconds).orElse(0L);
     return IntStream.range(0, image.snapshots().size())
         .mapToObj(index -> disk(image, index, percent, remaining));
   }
 
-  private Fields disk(Image image, int index, int percent, long remaining) {
+  private ResponseFields disk(Image image, int index, int percent, long remaining) {
     SnapshotId id = image.snapshots().get(index);
     Optional<Snapshot> snapshot = state.snapshot(id);
     long bytes = snapshot.map(found -> found.geometry().sizeBytes()).orElse(0L);
-    return new Fields()
+    return new ResponseFields()
         .put("Device", "/dev/xvd" + (char) ('a' + index))
         .put("SnapshotId", id.value())
         .put("Size", Long.toString(gibibytes(bytes)))

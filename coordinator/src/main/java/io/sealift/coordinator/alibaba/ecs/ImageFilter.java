@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
+import static io.sealift.coordinator.alibaba.ecs.SearchConditions.notFound;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -35,7 +35,7 @@ final class ImageFilter {
   private final List<String> ids;
   private final Set<Relation> relations = EnumSet.allOf(Relation.class);
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
-  private final Conditions<Image> tests = new Conditions<>();
+  private final SearchConditions<Image> tests = new SearchConditions<>();
 
   /** The name or family that is searched without naming an owner. */
   private Optional<String> bareName = Optional.empty();

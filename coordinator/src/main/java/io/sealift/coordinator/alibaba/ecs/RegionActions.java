@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.model.RegionId;
@@ -13,11 +13,11 @@ import io.sealift.model.RegionId;
 record RegionActions(EcsServices services) {
   void addTo(ProductActions actions) {
     actions
-        .look("DescribeRegions", this::describe)
+        .read("DescribeRegions", this::describe)
         .honoured("AcceptLanguage", "ResourceType", "InstanceChargeType");
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     call.parameters()
         .oneOf(
             "AcceptLanguage",
@@ -46,16 +46,16 @@ record RegionActions(EcsServices services) {
             "PostPaid",
             "SpotWithPriceLimit",
             "SpotAsPriceGo");
-    return new Fields()
+    return new ResponseFields()
         .list(
             "Regions",
             "Region",
             services.view().regions().stream().sorted().map(region -> region(region, call)));
   }
 
-  private Fields region(RegionId region, RpcCall call) {
+  private ResponseFields region(RegionId region, RpcCall call) {
     boolean served = !services.agents().aliveIn(region, call.now()).isEmpty();
-    return new Fields()
+    return new ResponseFields()
         .put("RegionId", region.value())
         .put("RegionEndpoint", "")
         .put("LocalName", region.value())

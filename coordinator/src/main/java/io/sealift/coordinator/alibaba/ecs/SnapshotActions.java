@@ -1,9 +1,9 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
@@ -30,7 +30,7 @@ record SnapshotActions(EcsServices services) {
 
   void addTo(ProductActions actions) {
     actions
-        .look("DescribeSnapshots", this::describe)
+        .read("DescribeSnapshots", this::describe)
         .required("RegionId")
         .honoured(
             "SnapshotIds",
@@ -95,7 +95,7 @@ record SnapshotActions(EcsServices services) {
         .ignoredFlag("Force", "no disk depends on a snapshot");
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     RpcParameters given = call.parameters();
     RegionId region = services.region(given);
     SnapshotFilter filter = SnapshotFilter.of(given, region, call.account());
@@ -105,12 +105,12 @@ record SnapshotActions(EcsServices services) {
     return services.read(state -> answer(state, call, filter));
   }
 
-  private Fields answer(ClusterState state, RpcCall call, SnapshotFilter filter) {
+  private ResponseFields answer(ClusterState state, RpcCall call, SnapshotFilter filter) {
     List<Snapshot> all = filter.snapshots(state);
     SnapshotFields fields = new SnapshotFields(state, services.progress(), call.now());
     RpcParameters given = call.parameters();
     String scope = EcsServices.listOf("snapshots", call.account(), services.region(given));
-    Paging.Page<Snapshot> page = Paging.either(given, scope, all, SnapshotActions::place);
+    Paging.Page<Snapshot> page = Paging.byTokenOrNumber(given, scope, all, SnapshotActions::place);
     if (!Paging.isByToken(given)) {
       page.head().put("NextToken", "");
     }
@@ -121,7 +121,7 @@ record SnapshotActions(EcsServices services) {
     return new PageToken(snapshot.createdAt(), snapshot.snapshotId().value());
   }
 
-  private CompletionStage<Fields> copy(RpcCall call) {
+  private CompletionStage<ResponseFields> copy(RpcCall call) {
     RpcParameters given = call.parameters();
     String region = services.region(given).value();
     CopyTargetRequest target =
@@ -148,11 +148,11 @@ record SnapshotActions(EcsServices services) {
     return given.number("RetentionDays", Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
-  private static Fields snapshot(String id) {
-    return new Fields().put("SnapshotId", id);
+  private static ResponseFields snapshot(String id) {
+    return new ResponseFields().put("SnapshotId", id);
   }
 
-  private CompletionStage<Fields> create(RpcCall call) {
+  private CompletionStage<ResponseFields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     CreateSnapshotRequest request =
         new CreateSnapshotRequest(
@@ -166,7 +166,7 @@ record SnapshotActions(EcsServices services) {
     return call.send(new CreateSnapshot(request), SnapshotActions::snapshot);
   }
 
-  private CompletionStage<Fields> modify(RpcCall call) {
+  private CompletionStage<ResponseFields> modify(RpcCall call) {
     RpcParameters given = call.parameters();
     ModifySnapshot command =
         new ModifySnapshot(
@@ -177,7 +177,7 @@ record SnapshotActions(EcsServices services) {
     return call.send(command);
   }
 
-  private CompletionStage<Fields> delete(RpcCall call) {
+  private CompletionStage<ResponseFields> delete(RpcCall call) {
     return call.send(new DeleteSnapshot(call.required("SnapshotId")));
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.progress.TargetProgress;
 import io.sealift.coordinator.rules.DiskIds;
@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.message.SourceSnapshot;
 import java.time.Instant;
@@ -20,7 +20,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
     if (snapshot.status() == Snapshot.Status.CREATING) {
       return "progressing";
     }
-    return Unusable.of(state, snapshot).isPresent() ? "failed" : "accomplished";
+    return UnusableReason.of(state, snapshot).isPresent() ? "failed" : "accomplished";
   }
 
   static String usage(ClusterState state, Snapshot snapshot) {
@@ -35,14 +35,14 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
         : "system";
   }
 
-  Fields of(Snapshot snapshot) {
+  ResponseFields of(Snapshot snapshot) {
     SnapshotProfile profile = SnapshotProfile.of(state, snapshot.snapshotId());
     Optional<TargetProgress> making = making(snapshot);
     boolean done = snapshot.status() == Snapshot.Status.AVAILABLE;
     boolean encrypted = SnapshotActions.isEncrypted(snapshot);
     int percent = done ? 100 : Math.min(99, making.map(TargetProgress::percent).orElse(0));
-    Fields fields =
-        new Fields()
+    ResponseFields fields =
+        new ResponseFields()
             .put("SnapshotId", snapshot.snapshotId().value())
             .put("SnapshotName", snapshot.name())
             .put("Description", profile.description().orElse(""))
@@ -63,7 +63,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
                 Long.toString(ImageFields.gibibytes(snapshot.geometry().sizeBytes())))
             .put("SourceDiskType", diskType(state, snapshot))
             .put("ResourceGroupId", profile.resourceGroup().orElse(""))
-            .put("Available", done && Unusable.of(state, snapshot).isEmpty())
+            .put("Available", done && UnusableReason.of(state, snapshot).isEmpty())
             .put("InstantAccess", false)
             .put("ProductCode", "")
             .tags(profile.tags());
@@ -72,7 +72,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
     return fields;
   }
 
-  private static void source(Fields fields, SourceSnapshot source) {
+  private static void source(ResponseFields fields, SourceSnapshot source) {
     fields
         .put("SourceSnapshotId", source.snapshotId().value())
         .put("SourceRegionId", source.region().value());

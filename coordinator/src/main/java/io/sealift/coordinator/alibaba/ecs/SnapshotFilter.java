@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import static io.sealift.coordinator.alibaba.ecs.Conditions.notFound;
+import static io.sealift.coordinator.alibaba.ecs.SearchConditions.notFound;
 
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
@@ -19,7 +19,7 @@ import java.util.Optional;
 final class SnapshotFilter {
   private static final int MAX_IDS = 100;
 
-  private final Conditions<Snapshot> tests = new Conditions<>();
+  private final SearchConditions<Snapshot> tests = new SearchConditions<>();
   private final AccountId viewer;
   private final RegionId region;
   private final List<String> ids;
@@ -131,6 +131,8 @@ final class SnapshotFilter {
   }
 
   static Optional<Image> imageOf(ClusterState state, Snapshot snapshot) {
-    return state.images().madeOf(snapshot.snapshotId()).stream().findFirst().flatMap(state::image);
+    return state.images().usingSnapshot(snapshot.snapshotId()).stream()
+        .findFirst()
+        .flatMap(state::image);
   }
 }

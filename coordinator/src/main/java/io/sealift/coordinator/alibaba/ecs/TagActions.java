@@ -1,16 +1,16 @@
 package io.sealift.coordinator.alibaba.ecs;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.PageToken;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.JoinGroup;
-import io.sealift.coordinator.command.CatalogCommand.Removed;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.SnapshotProfile;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -37,14 +37,14 @@ record TagActions(EcsServices services) {
   private static final String GROUP = "acs:rm:rgId";
 
   /** One tag of one resource. */
-  private record Tagged(String resourceId, String key, String value) {
+  private record ResourceTag(String resourceId, String key, String value) {
     // Tags are sorted by resource only, so every position gets the same time.
     PageToken place() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
     }
 
-    Fields fields() {
-      return new Fields().put("TagKey", key).put("TagValue", value);
+    ResponseFields fields() {
+      return new ResponseFields().put("TagKey", key).put("TagValue", value);
     }
   }
 
@@ -55,13 +55,13 @@ record TagActions(EcsServices services) {
    * @param filters a resource must match all of these
    * @param group the resource group that a resource must belong to
    */
-  private record Wanted(
+  private record TagQuery(
       RegionId region,
       List<String> ids,
       Map<String, String> tags,
       List<TagFilter> filters,
       Optional<String> group) {
-    static Wanted of(RegionId region, List<String> ids, RpcParameters given) {
+    static TagQuery of(RegionId region, List<String> ids, RpcParameters given) {
       Map<String, String> tags = new LinkedHashMap<>(EcsServices.wantedTags(given));
       List<TagFilter> filters = TagFilter.of(given);
       // As documented, a request may contain tags or filters, but not both.
@@ -73,7 +73,7 @@ record TagActions(EcsServices services) {
         throw new RpcException(
             400, "InvalidTag.Mismatch", "The tag key acs:rm:rgId needs the id of a group.");
       }
-      return new Wanted(region, ids, tags, filters, group);
+      return new TagQuery(region, ids, tags, filters, group);
     }
 
     /** Returns the named resources. Without ids, these are all of the account in the region. */
@@ -83,14 +83,14 @@ record TagActions(EcsServices services) {
           : ids.stream().distinct().flatMap(find.andThen(Optional::stream));
     }
 
-    Stream<Tagged> of(String id, Optional<String> ownGroup, Map<String, String> own) {
+    Stream<ResourceTag> of(String id, Optional<String> ownGroup, Map<String, String> own) {
       boolean isMeant =
           (group.isEmpty() || group.equals(ownGroup))
               && EcsServices.hasTags(own, tags)
               && filters.stream().allMatch(filter -> filter.lets(own));
       return own.entrySet().stream()
           .filter(tag -> isMeant && isListed(tag.getKey(), tag.getValue()))
-          .map(tag -> new Tagged(id, tag.getKey(), tag.getValue()));
+          .map(tag -> new ResourceTag(id, tag.getKey(), tag.getValue()));
     }
 
     private boolean isListed(String key, String value) {
@@ -109,7 +109,7 @@ record TagActions(EcsServices services) {
         .change("UntagResources", this::untag)
         .honoured("RegionId", "ResourceType", "ResourceId.N", "TagKey.N", "All");
     actions
-        .look("ListTagResources", this::list)
+        .read("ListTagResources", this::list)
         .honoured(
             "RegionId",
             "ResourceType",
@@ -127,7 +127,7 @@ record TagActions(EcsServices services) {
         .change("RemoveTags", this::remove)
         .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value");
     actions
-        .look("DescribeTags", this::describe)
+        .read("DescribeTags", this::describe)
         .honoured(
             "RegionId",
             "ResourceType",
@@ -142,11 +142,11 @@ record TagActions(EcsServices services) {
         .honoured("RegionId", "ResourceType", "ResourceId", "ResourceGroupId");
   }
 
-  private CompletionStage<Fields> tag(RpcCall call) {
-    return change(call, givenTags(call), Removed.NAMED, List.of());
+  private CompletionStage<ResponseFields> tag(RpcCall call) {
+    return change(call, givenTags(call), TagRemoval.NAMED, List.of());
   }
 
-  private CompletionStage<Fields> untag(RpcCall call) {
+  private CompletionStage<ResponseFields> untag(RpcCall call) {
     List<String> keys = call.parameters().list("TagKey");
     if (keys.size() > MAX_TAGS) {
       throw tooManyTags();
@@ -155,11 +155,11 @@ record TagActions(EcsServices services) {
     if (!all && keys.isEmpty()) {
       throw missing("Tags");
     }
-    return change(call, Map.of(), all ? Removed.ALL : Removed.NAMED, keys);
+    return change(call, Map.of(), all ? TagRemoval.ALL : TagRemoval.NAMED, keys);
   }
 
-  private CompletionStage<Fields> remove(RpcCall call) {
-    return change(call, Map.of(), Removed.NAMED, List.copyOf(givenTags(call).keySet()));
+  private CompletionStage<ResponseFields> remove(RpcCall call) {
+    return change(call, Map.of(), TagRemoval.NAMED, List.copyOf(givenTags(call).keySet()));
   }
 
   private static Map<String, String> givenTags(RpcCall call) {
@@ -175,10 +175,10 @@ record TagActions(EcsServices services) {
         400, "NumberExceed.Tags", "The Tags parameter's number is exceed , Valid : 20.");
   }
 
-  private CompletionStage<Fields> change(
-      RpcCall call, Map<String, String> tags, Removed removed, List<String> keys) {
+  private CompletionStage<ResponseFields> change(
+      RpcCall call, Map<String, String> tags, TagRemoval removed, List<String> keys) {
     RegionId region = region(call.parameters());
-    Resource resource = resource(call.parameters());
+    ResourceType resource = resource(call.parameters());
     List<String> ids = ids(call.parameters());
     if (ids.isEmpty()) {
       throw missing("ResourceIds");
@@ -194,10 +194,10 @@ record TagActions(EcsServices services) {
     return services.region(given);
   }
 
-  private static Resource resource(RpcParameters given) {
+  private static ResourceType resource(RpcParameters given) {
     return switch (given.text("ResourceType").orElse("")) {
-      case "image" -> Resource.IMAGE;
-      case "snapshot" -> Resource.SNAPSHOT;
+      case "image" -> ResourceType.IMAGE;
+      case "snapshot" -> ResourceType.SNAPSHOT;
       case "" -> throw missing("ResourceType");
       default ->
           throw new RpcException(
@@ -221,53 +221,55 @@ record TagActions(EcsServices services) {
         404, "MissingParameter." + what, "The parameter %s must be given.".formatted(what));
   }
 
-  private Fields list(RpcCall call) {
+  private ResponseFields list(RpcCall call) {
     RpcParameters given = call.parameters();
     RegionId region = region(given);
-    Resource resource = resource(given);
-    Wanted wanted = Wanted.of(region, ids(given), given);
-    List<Tagged> all = services.read(state -> tagged(state, call, resource, wanted));
-    Paging.Page<Tagged> page =
-        Paging.following(
+    ResourceType resource = resource(given);
+    TagQuery wanted = TagQuery.of(region, ids(given), given);
+    List<ResourceTag> all = services.read(state -> tagged(state, call, resource, wanted));
+    Paging.Page<ResourceTag> page =
+        Paging.byToken(
             given,
             EcsServices.listOf("tags of " + resource, call.account(), region),
             all,
-            Tagged::place,
+            ResourceTag::place,
             LISTED);
     String type = given.required("ResourceType");
     return page.list(
         "TagResources",
         "TagResource",
         tagged ->
-            new Fields()
+            new ResponseFields()
                 .put("ResourceId", tagged.resourceId())
                 .put("ResourceType", type)
                 .plus(tagged.fields()));
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     RpcParameters given = call.parameters();
-    List<Resource> resources =
+    List<ResourceType> resources =
         given.text("ResourceType").isEmpty()
-            ? List.of(Resource.IMAGE, Resource.SNAPSHOT)
+            ? List.of(ResourceType.IMAGE, ResourceType.SNAPSHOT)
             : List.of(resource(given));
-    Wanted wanted = Wanted.of(region(given), ids(given), given);
-    Set<Tagged> tags =
-        new TreeSet<>(Comparator.comparing(Tagged::key).thenComparing(Tagged::value));
+    TagQuery wanted = TagQuery.of(region(given), ids(given), given);
+    Set<ResourceTag> tags =
+        new TreeSet<>(Comparator.comparing(ResourceTag::key).thenComparing(ResourceTag::value));
     services
         .view()
         .visit(state -> resources.forEach(each -> tags.addAll(tagged(state, call, each, wanted))));
-    return Paging.numbered(given, List.copyOf(tags)).list("Tags", "Tag", Tagged::fields);
+    return Paging.byNumber(given, List.copyOf(tags)).list("Tags", "Tag", ResourceTag::fields);
   }
 
-  private static List<Tagged> tagged(
-      ClusterState state, RpcCall call, Resource resource, Wanted wanted) {
-    Stream<Tagged> found =
-        resource == Resource.IMAGE ? images(state, call, wanted) : snapshots(state, call, wanted);
-    return found.sorted(Comparator.comparing(Tagged::place)).toList();
+  private static List<ResourceTag> tagged(
+      ClusterState state, RpcCall call, ResourceType resource, TagQuery wanted) {
+    Stream<ResourceTag> found =
+        resource == ResourceType.IMAGE
+            ? images(state, call, wanted)
+            : snapshots(state, call, wanted);
+    return found.sorted(Comparator.comparing(ResourceTag::place)).toList();
   }
 
-  private static Stream<Tagged> images(ClusterState state, RpcCall call, Wanted wanted) {
+  private static Stream<ResourceTag> images(ClusterState state, RpcCall call, TagQuery wanted) {
     List<Image> own =
         state
             .images()
@@ -288,7 +290,7 @@ record TagActions(EcsServices services) {
                     image.attributes().tags()));
   }
 
-  private static Stream<Tagged> snapshots(ClusterState state, RpcCall call, Wanted wanted) {
+  private static Stream<ResourceTag> snapshots(ClusterState state, RpcCall call, TagQuery wanted) {
     return wanted
         .of(state.snapshots().newest(call.account(), wanted.region()), state::snapshot)
         .filter(snapshot -> snapshot.account().equals(call.account()))
@@ -299,7 +301,7 @@ record TagActions(EcsServices services) {
                 wanted.of(profile.snapshotId().value(), profile.resourceGroup(), profile.tags()));
   }
 
-  private CompletionStage<Fields> join(RpcCall call) {
+  private CompletionStage<ResponseFields> join(RpcCall call) {
     RpcParameters given = call.parameters();
     for (String name : List.of("RegionId", "ResourceType", "ResourceId", "ResourceGroupId")) {
       if (given.text(name).isEmpty()) {

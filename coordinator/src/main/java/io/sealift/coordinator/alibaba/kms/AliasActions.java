@@ -1,11 +1,11 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.command.CatalogCommand.DeleteAlias;
-import io.sealift.coordinator.command.CatalogCommand.Existing;
+import io.sealift.coordinator.command.CatalogCommand.ExistingAlias;
 import io.sealift.coordinator.command.CatalogCommand.PutAlias;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.model.KeyId;
@@ -19,41 +19,41 @@ import java.util.function.Predicate;
 record AliasActions(KmsServices services) {
   void addTo(ProductActions actions) {
     actions
-        .change("CreateAlias", call -> put(call, Existing.REFUSED))
+        .change("CreateAlias", call -> put(call, ExistingAlias.REFUSED))
         .required("AliasName", "KeyId");
     actions
-        .change("UpdateAlias", call -> put(call, Existing.REQUIRED))
+        .change("UpdateAlias", call -> put(call, ExistingAlias.REQUIRED))
         .required("AliasName", "KeyId");
     actions.change("DeleteAlias", this::delete).required("AliasName");
-    actions.look("ListAliases", this::ofRegion).honoured("PageNumber", "PageSize");
+    actions.read("ListAliases", this::ofRegion).honoured("PageNumber", "PageSize");
     actions
-        .look("ListAliasesByKeyId", this::ofKey)
+        .read("ListAliasesByKeyId", this::ofKey)
         .required("KeyId")
         .honoured("PageNumber", "PageSize");
   }
 
-  private CompletionStage<Fields> put(RpcCall call, Existing existing) {
+  private CompletionStage<ResponseFields> put(RpcCall call, ExistingAlias existing) {
     KeyDescription key = services.key(call);
     return call.send(
         new PutAlias(
             key.region().value(), call.required("AliasName"), key.keyId().value(), existing));
   }
 
-  private CompletionStage<Fields> delete(RpcCall call) {
+  private CompletionStage<ResponseFields> delete(RpcCall call) {
     return call.send(new DeleteAlias(services.region(call).value(), call.required("AliasName")));
   }
 
-  private Fields ofRegion(RpcCall call) {
+  private ResponseFields ofRegion(RpcCall call) {
     RegionId region = services.region(call);
     return list(call, alias -> alias.region().equals(region));
   }
 
-  private Fields ofKey(RpcCall call) {
+  private ResponseFields ofKey(RpcCall call) {
     KeyId key = services.key(call).keyId();
     return list(call, alias -> alias.keyId().equals(key));
   }
 
-  private Fields list(RpcCall call, Predicate<KeyAlias> wanted) {
+  private ResponseFields list(RpcCall call, Predicate<KeyAlias> wanted) {
     List<KeyAlias> all =
         services.read(
             state ->
@@ -61,11 +61,11 @@ record AliasActions(KmsServices services) {
                     .filter(alias -> alias.account().equals(call.account()))
                     .filter(wanted)
                     .toList());
-    return Paging.numbered(call.parameters(), all).list("Aliases", "Alias", AliasActions::fields);
+    return Paging.byNumber(call.parameters(), all).list("Aliases", "Alias", AliasActions::fields);
   }
 
-  private static Fields fields(KeyAlias alias) {
-    return new Fields()
+  private static ResponseFields fields(KeyAlias alias) {
+    return new ResponseFields()
         .put("AliasName", alias.name())
         .put(
             "AliasArn", "acs:kms:%s:%s:%s".formatted(alias.region(), alias.account(), alias.name()))

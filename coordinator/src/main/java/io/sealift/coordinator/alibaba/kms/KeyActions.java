@@ -2,16 +2,16 @@ package io.sealift.coordinator.alibaba.kms;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.ProtectKey;
-import io.sealift.coordinator.command.CatalogCommand.Removed;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
@@ -44,8 +44,8 @@ record KeyActions(KmsServices services) {
             "RotationInterval",
             "Tags")
         .unsupported("DKMSInstanceId", "Policy");
-    actions.look("DescribeKey", this::describe).required("KeyId");
-    actions.look("ListKeys", this::list).honoured("PageNumber", "PageSize", "Filters");
+    actions.read("DescribeKey", this::describe).required("KeyId");
+    actions.read("ListKeys", this::list).honoured("PageNumber", "PageSize", "Filters");
     actions
         .change("EnableKey", call -> change(call, KeyAction.ENABLE, Optional.empty()))
         .required("KeyId");
@@ -75,7 +75,7 @@ record KeyActions(KmsServices services) {
         .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription");
   }
 
-  private CompletionStage<Fields> protect(RpcCall call) {
+  private CompletionStage<ResponseFields> protect(RpcCall call) {
     RpcParameters given = call.parameters();
     String id =
         given
@@ -89,7 +89,7 @@ record KeyActions(KmsServices services) {
             key.keyId().value(), wanted, description(given, "DeletionProtectionDescription")));
   }
 
-  private CompletionStage<Fields> create(RpcCall call) {
+  private CompletionStage<ResponseFields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     given.oneOf("KeySpec", unsupported("KeySpec"), KeyFields.SPEC);
     given.oneOf("KeyUsage", unsupported("KeyUsage"), KeyFields.USAGE);
@@ -97,7 +97,7 @@ record KeyActions(KmsServices services) {
     given.oneOf("ProtectionLevel", unsupported("ProtectionLevel"), KeyFields.PROTECTION_LEVEL);
     Optional<Long> rotation = RotationInterval.of(given, "EnableAutomaticRotation");
     Optional<String> description = description(given, "Description");
-    Map<String, String> tags = KeyTags.parse(given, "Tags");
+    Map<String, String> tags = KeyTagActions.parse(given, "Tags");
     RegionId region = services.region(call);
     return services
         .carryOut(
@@ -106,7 +106,9 @@ record KeyActions(KmsServices services) {
         .thenCompose(keyId -> tagged(call, keyId, tags))
         .thenCompose(keyId -> RotationInterval.keepText(services, call, keyId))
         .thenApply(
-            keyId -> new Fields().put("KeyMetadata", services.metadata(services.key(call, keyId))));
+            keyId ->
+                new ResponseFields()
+                    .put("KeyMetadata", services.metadata(services.key(call, keyId))));
   }
 
   private static Optional<String> description(RpcParameters given, String name) {
@@ -133,25 +135,25 @@ record KeyActions(KmsServices services) {
     }
     return call.send(
         new ChangeTags(
-            Resource.KEY, Optional.empty(), List.of(keyId), tags, Removed.NAMED, List.of()),
+            ResourceType.KEY, Optional.empty(), List.of(keyId), tags, TagRemoval.NAMED, List.of()),
         done -> keyId);
   }
 
-  private CompletionStage<Fields> updateDescription(RpcCall call) {
+  private CompletionStage<ResponseFields> updateDescription(RpcCall call) {
     KeyDescription key = services.key(call);
     String description = description(call.parameters(), "Description").orElse("");
     KmsServices.requireNotPending(key);
     return services
         .carryOut(call, new Command.DescribeKey(key.keyId().value(), description))
-        .thenApply(operation -> new Fields());
+        .thenApply(operation -> new ResponseFields());
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     KeyDescription key = services.keyOrAlias(call, call.required("KeyId"));
-    return new Fields().put("KeyMetadata", services.metadata(key));
+    return new ResponseFields().put("KeyMetadata", services.metadata(key));
   }
 
-  private Fields list(RpcCall call) {
+  private ResponseFields list(RpcCall call) {
     RegionId region = services.region(call);
     KeyFilter filter = KeyFilter.of(call.parameters());
     List<KeyDescription> all =
@@ -164,15 +166,18 @@ record KeyActions(KmsServices services) {
                     .filter(filter::passes)
                     .sorted(Comparator.comparing(KeyDescription::keyId))
                     .toList());
-    return Paging.numbered(call.parameters(), all)
+    return Paging.byNumber(call.parameters(), all)
         .list(
             "Keys",
             "Key",
             key ->
-                new Fields().put("KeyId", key.keyId().value()).put("KeyArn", KeyFields.arn(key)));
+                new ResponseFields()
+                    .put("KeyId", key.keyId().value())
+                    .put("KeyArn", KeyFields.arn(key)));
   }
 
-  private CompletionStage<Fields> change(RpcCall call, KeyAction action, Optional<Integer> days) {
+  private CompletionStage<ResponseFields> change(
+      RpcCall call, KeyAction action, Optional<Integer> days) {
     KeyDescription key = services.key(call);
     boolean pending = key.state() == KeyState.PENDING_DELETION;
     if (pending != (action == KeyAction.CANCEL_DELETION)) {
@@ -183,6 +188,6 @@ record KeyActions(KmsServices services) {
     }
     return services
         .carryOut(call, new Command.ChangeKey(key.keyId().value(), action, days))
-        .thenApply(operation -> new Fields());
+        .thenApply(operation -> new ResponseFields());
   }
 }

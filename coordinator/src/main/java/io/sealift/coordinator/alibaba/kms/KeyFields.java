@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.message.KeyDescription;
@@ -18,10 +18,10 @@ final class KeyFields {
 
   private KeyFields() {}
 
-  static Fields metadata(KeyDescription key, KeyProfile profile) {
+  static ResponseFields metadata(KeyDescription key, KeyProfile profile) {
     String owner = key.owner().map(AccountId::value).orElse("");
-    Fields fields =
-        new Fields()
+    ResponseFields fields =
+        new ResponseFields()
             .put("KeyId", key.keyId().value())
             .put("Arn", arn(key))
             .put("KeyState", state(key.state()))

@@ -22,13 +22,13 @@ record KeyFilter(Map<String, Set<String>> wanted) {
   private static final Set<String> PROPERTIES =
       Set.of("KeyState", "KeySpec", "KeyUsage", "ProtectionLevel", "CreatorType", "DKMSInstanceId");
 
-  private record Pair(
+  private record FilterEntry(
       @JsonProperty("Key") Optional<String> key,
       @JsonProperty("Values") Optional<List<String>> values) {}
 
   static KeyFilter of(RpcParameters given) {
     Map<String, Set<String>> wanted = new TreeMap<>();
-    for (Pair pair : pairs(given.text(NAME).orElse("[]"))) {
+    for (FilterEntry pair : pairs(given.text(NAME).orElse("[]"))) {
       String property = pair.key().filter(PROPERTIES::contains).orElseThrow(KeyFilter::malformed);
       List<String> values = pair.values().orElseThrow(KeyFilter::malformed);
       if (values.size() > MAX_VALUES) {
@@ -39,9 +39,10 @@ record KeyFilter(Map<String, Set<String>> wanted) {
     return new KeyFilter(wanted);
   }
 
-  private static List<Pair> pairs(String text) {
+  private static List<FilterEntry> pairs(String text) {
     try {
-      List<Pair> pairs = StrictJson.mapper().readValue(text, new TypeReference<List<Pair>>() {});
+      List<FilterEntry> pairs =
+          StrictJson.mapper().readValue(text, new TypeReference<List<FilterEntry>>() {});
       if (pairs == null || pairs.size() > MAX_PAIRS || pairs.contains(null)) {
         throw malformed();
       }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
 import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 record KeyVersionActions(KmsServices services) {
   void addTo(ProductActions actions) {
     actions.change("CreateKeyVersion", this::create).required("KeyId");
-    actions.look("DescribeKeyVersion", this::describe).required("KeyId", "KeyVersionId");
+    actions.read("DescribeKeyVersion", this::describe).required("KeyId", "KeyVersionId");
     actions
-        .look("ListKeyVersions", this::list)
+        .read("ListKeyVersions", this::list)
         .required("KeyId")
         .honoured("PageNumber", "PageSize");
     actions
@@ -31,7 +31,7 @@ record KeyVersionActions(KmsServices services) {
         .honoured("RotationInterval");
   }
 
-  private CompletionStage<Fields> create(RpcCall call) {
+  private CompletionStage<ResponseFields> create(RpcCall call) {
     KeyDescription key = services.key(call);
     KmsServices.requireEnabled(key);
     if (key.version() >= KeyRotation.MAX_VERSIONS) {
@@ -44,11 +44,11 @@ record KeyVersionActions(KmsServices services) {
         .thenApply(
             operation -> {
               KeyDescription rotated = services.key(call, key.keyId().value());
-              return new Fields().put("KeyVersion", fields(rotated, rotated.version()));
+              return new ResponseFields().put("KeyVersion", fields(rotated, rotated.version()));
             });
   }
 
-  private Fields describe(RpcCall call) {
+  private ResponseFields describe(RpcCall call) {
     KeyDescription key = services.key(call);
     String wanted = call.required("KeyVersionId");
     int version =
@@ -61,28 +61,28 @@ record KeyVersionActions(KmsServices services) {
                         404,
                         "Forbidden.KeyVersionNotFound",
                         "The specified KeyVersion is not found."));
-    return new Fields().put("KeyVersion", fields(key, version));
+    return new ResponseFields().put("KeyVersion", fields(key, version));
   }
 
-  private Fields list(RpcCall call) {
+  private ResponseFields list(RpcCall call) {
     KeyDescription key = services.key(call);
     List<Integer> all = IntStream.rangeClosed(1, key.version()).boxed().toList();
-    return Paging.numbered(call.parameters(), all)
+    return Paging.byNumber(call.parameters(), all)
         .list("KeyVersions", "KeyVersion", version -> fields(key, version));
   }
 
-  private CompletionStage<Fields> updatePolicy(RpcCall call) {
+  private CompletionStage<ResponseFields> updatePolicy(RpcCall call) {
     KeyDescription key = services.key(call);
     Optional<Long> interval = RotationInterval.of(call.parameters(), "EnableAutomaticRotation");
     KmsServices.requireEnabled(key);
     return services
         .carryOut(call, new Command.SetKeyRotation(key.keyId().value(), interval))
         .thenCompose(operation -> RotationInterval.keepText(services, call, key.keyId().value()))
-        .thenApply(keyId -> new Fields());
+        .thenApply(keyId -> new ResponseFields());
   }
 
-  private static Fields fields(KeyDescription key, int version) {
-    return new Fields()
+  private static ResponseFields fields(KeyDescription key, int version) {
+    return new ResponseFields()
         .put("KeyId", key.keyId().value())
         .put("KeyVersionId", KeyFields.version(key, version))
         .put("CreationDate", KeyFields.madeAt(key, version));

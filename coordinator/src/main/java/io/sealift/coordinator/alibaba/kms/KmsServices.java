@@ -1,14 +1,14 @@
 package io.sealift.coordinator.alibaba.kms;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
-import io.sealift.coordinator.alibaba.rpc.Product;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param defaultRegion the region of requests that name none
  */
 public record KmsServices(
-    ClusterView view, OperationWatch operations, Optional<RegionId> defaultRegion) {
+    ClusterView view, CompletionWaiter operations, Optional<RegionId> defaultRegion) {
 
   /** The actions that encrypt or decrypt a caller's data. */
   private static final List<String> DATA_ACTIONS =
@@ -49,14 +49,14 @@ public record KmsServices(
   private static final String ONLY_IMAGES =
       "Sealift's keys encrypt only images. For other data, use a general KMS, such as Vault.";
 
-  public void addTo(RpcActions all) {
-    ProductActions actions = new ProductActions(all, Product.KMS);
+  public void addTo(RpcActionRegistry all) {
+    ProductActions actions = new ProductActions(all, AlibabaProduct.KMS);
 
     new KeyActions(this).addTo(actions);
     new KeyVersionActions(this).addTo(actions);
     new AliasActions(this).addTo(actions);
-    new KeyTags(this).addTo(actions);
-    DATA_ACTIONS.forEach(name -> all.refuse(Product.KMS, name, ONLY_IMAGES));
+    new KeyTagActions(this).addTo(actions);
+    DATA_ACTIONS.forEach(name -> all.refuse(AlibabaProduct.KMS, name, ONLY_IMAGES));
   }
 
   <T> T read(Function<ClusterState, T> question) {
@@ -138,7 +138,7 @@ public record KmsServices(
                     404, "Forbidden.AliasNotFound", "The specified Alias is not found."));
   }
 
-  Fields metadata(KeyDescription key) {
+  ResponseFields metadata(KeyDescription key) {
     return KeyFields.metadata(key, view.read(state -> KeyProfile.of(state, key.keyId())));
   }
 

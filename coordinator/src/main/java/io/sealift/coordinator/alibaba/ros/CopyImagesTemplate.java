@@ -99,7 +99,7 @@ final class CopyImagesTemplate {
           "TemplateNotFound",
           "The Template could not be found; the only one is %s.".formatted(ID));
     }
-    body.ifPresent(TemplateBody::check);
+    body.ifPresent(TemplateValidator::check);
   }
 
   private static Map<String, String> parameters(RpcParameters given) {
@@ -172,7 +172,7 @@ final class CopyImagesTemplate {
 
   private static Optional<String> text(JsonNode node) {
     String text = node.asText("");
-return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
   private static Optional<Boolean> flag(JsonNode node) {

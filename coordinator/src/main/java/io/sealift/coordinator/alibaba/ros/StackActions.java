@@ -1,19 +1,19 @@
 package io.sealift.coordinator.alibaba.ros;
 
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.Paging;
-import io.sealift.coordinator.alibaba.rpc.Product;
 import io.sealift.coordinator.alibaba.rpc.ProductActions;
-import io.sealift.coordinator.alibaba.rpc.ResourceTags;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.ResourceTagActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
 import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
 import io.sealift.coordinator.command.StackCommand.CreateStack;
 import io.sealift.coordinator.command.StackCommand.DeleteStack;
-import io.sealift.coordinator.command.StackCommand.Kept;
+import io.sealift.coordinator.command.StackCommand.KeptImages;
 import io.sealift.coordinator.rules.StackRules;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -30,12 +30,12 @@ public record StackActions(EcsServices services) {
   private static final Comparator<Stack> NEWEST_FIRST =
       Comparator.comparing(Stack::createdAt).reversed().thenComparing(Stack::stackId);
 
-  public void addTo(RpcActions all) {
-    ProductActions actions = new ProductActions(all, Product.ROS);
+  public void addTo(RpcActionRegistry all) {
+    ProductActions actions = new ProductActions(all, AlibabaProduct.ROS);
     actions
         .change("CreateStack", this::create)
         .required("RegionId", "StackName")
-        .withLongText(TemplateBody.MAX_BYTES)
+        .withLongText(TemplateValidator.MAX_BYTES)
         .honoured(
             "TemplateBody",
             "TemplateId",
@@ -62,13 +62,13 @@ public record StackActions(EcsServices services) {
         .ignored("DeletionProtection", "a stack can always be deleted", "Disabled");
     addUpdates(actions);
     actions
-        .look("GetStack", this::get)
+        .read("GetStack", this::get)
         .required("RegionId", "StackId")
         .honoured("ShowResourceProgress", "OutputOption")
         .ignored("ClientToken", "reading changes nothing")
         .unsupported("LogOption");
     actions
-        .look("ListStacks", this::list)
+        .read("ListStacks", this::list)
         .required("RegionId")
         .honoured(
             "StackId",
@@ -80,7 +80,7 @@ public record StackActions(EcsServices services) {
             "PageSize")
         .ignoredFlag("ShowNestedStack", "there are no nested stacks")
         .unsupported("ParentStackId", "StartTime", "EndTime", "Tag.N.Key", "Tag.N.Value");
-    actions.look("ListStackResources", this::resources).required("RegionId", "StackId");
+    actions.read("ListStackResources", this::resources).required("RegionId", "StackId");
     actions
         .change("DeleteStack", this::delete)
         .required("RegionId", "StackId")
@@ -93,7 +93,7 @@ public record StackActions(EcsServices services) {
     actions
         .change("UpdateStack", this::update)
         .required("RegionId", "StackId")
-        .withLongText(TemplateBody.MAX_BYTES)
+        .withLongText(TemplateValidator.MAX_BYTES)
         .honoured(
             "TemplateBody",
             "TemplateId",
@@ -102,36 +102,40 @@ public record StackActions(EcsServices services) {
             "TimeoutInMinutes",
             "DisableRollback")
         .ignored("ClientToken", "the nonce already prevents a second update");
-    actions.look("GetStackPolicy", this::policy).required("RegionId", "StackId");
-    actions.look("GetTemplate", this::template).required("RegionId", "StackId");
-    new ResourceTags(
-            "stack", Resource.STACK, this::tags, tags -> new Fields().array("TagResources", tags))
+    actions.read("GetStackPolicy", this::policy).required("RegionId", "StackId");
+    actions.read("GetTemplate", this::template).required("RegionId", "StackId");
+    new ResourceTagActions(
+            "stack",
+            ResourceType.STACK,
+            this::tags,
+            tags -> new ResponseFields().array("TagResources", tags))
         .addTo(actions);
   }
 
-  private CompletionStage<Fields> create(RpcCall call) {
+  private CompletionStage<ResponseFields> create(RpcCall call) {
     RpcParameters given = call.parameters();
     CreateStack command = new CreateStack(CopyImagesTemplate.request(given, services.token(given)));
-    return call.send(command, id -> new Fields().put("StackId", id));
+    return call.send(command, id -> new ResponseFields().put("StackId", id));
   }
 
-  private CompletionStage<Fields> update(RpcCall call) {
+  private CompletionStage<ResponseFields> update(RpcCall call) {
     return call.send(
-        CopyImagesTemplate.update(call.parameters()), id -> new Fields().put("StackId", id));
+        CopyImagesTemplate.update(call.parameters()),
+        id -> new ResponseFields().put("StackId", id));
   }
 
-  private Fields template(RpcCall call) {
+  private ResponseFields template(RpcCall call) {
     Stack stack = services.read(state -> stack(state, call));
-    return new Fields()
+    return new ResponseFields()
         .put("StackId", stack.stackId())
         .put("RegionId", stack.region().value())
-        .put("TemplateBody", stack.template().orElse(TemplateBody.SHORTEST));
+        .put("TemplateBody", stack.template().orElse(TemplateValidator.SHORTEST));
   }
 
   /** Returns an empty policy, because stacks have none. */
-  private Fields policy(RpcCall call) {
+  private ResponseFields policy(RpcCall call) {
     Stack unused = services.read(state -> stack(state, call));
-    return new Fields().put("StackPolicyBody", "");
+    return new ResponseFields().put("StackPolicyBody", "");
   }
 
   private Map<String, String> tags(RpcCall call, String stackId) {
@@ -142,13 +146,15 @@ public record StackActions(EcsServices services) {
                 .tags());
   }
 
-  private CompletionStage<Fields> delete(RpcCall call) {
+  private CompletionStage<ResponseFields> delete(RpcCall call) {
     // All copies are deleted at the same time, so every valid number is accepted.
     call.parameters().number("Parallelism", 0, Integer.MAX_VALUE);
     boolean retain = call.parameters().flag("RetainAllResources").orElse(false);
     DeleteStack command =
         new DeleteStack(
-            call.required("RegionId"), call.required("StackId"), retain ? Kept.ALL : Kept.NONE);
+            call.required("RegionId"),
+            call.required("StackId"),
+            retain ? KeptImages.ALL : KeptImages.NONE);
     return call.send(command);
   }
 
@@ -157,7 +163,7 @@ public record StackActions(EcsServices services) {
         .stack(Optional.of(call.required("RegionId")), call.required("StackId"));
   }
 
-  private Fields get(RpcCall call) {
+  private ResponseFields get(RpcCall call) {
     String outputs = word(call, "OutputOption", "Enabled", "Disabled");
     String progress =
         word(call, "ShowResourceProgress", "Disabled", "PercentageOnly", "EnabledIfCreateStack");
@@ -169,10 +175,10 @@ public record StackActions(EcsServices services) {
     return call.parameters().oneOf(name, RpcException.invalid(name), words).orElse(words[0]);
   }
 
-  private Fields shown(ClusterState state, RpcCall call, String outputs, String progress) {
+  private ResponseFields shown(ClusterState state, RpcCall call, String outputs, String progress) {
     StackFields fields = new StackFields(state);
     Stack stack = stack(state, call);
-    Fields shown = fields.whole(stack);
+    ResponseFields shown = fields.whole(stack);
     if (outputs.equals("Enabled")) {
       shown.array("Outputs", fields.outputs(stack));
     }
@@ -185,17 +191,17 @@ public record StackActions(EcsServices services) {
     return shown;
   }
 
-  private Fields resources(RpcCall call) {
+  private ResponseFields resources(RpcCall call) {
     return services.read(state -> new StackFields(state).resources(stack(state, call)));
   }
 
-  private Fields list(RpcCall call) {
+  private ResponseFields list(RpcCall call) {
     RpcParameters given = call.parameters();
     RegionId region = services.region(given);
     return services.read(state -> page(state, call, region));
   }
 
-  private static Fields page(ClusterState state, RpcCall call, RegionId region) {
+  private static ResponseFields page(ClusterState state, RpcCall call, RegionId region) {
     RpcParameters given = call.parameters();
     StackFields fields = new StackFields(state);
     Optional<String> id = given.text("StackId");
@@ -217,7 +223,7 @@ public record StackActions(EcsServices services) {
                         ? !stack.isDeleted()
                         : statuses.contains(fields.status(stack)))
             .sorted(NEWEST_FIRST);
-    Paging.Page<Stack> page = Paging.numbered(given, wanted.toList());
+    Paging.Page<Stack> page = Paging.byNumber(given, wanted.toList());
     return page.head().array("Stacks", page.items().stream().map(fields::line));
   }
 }

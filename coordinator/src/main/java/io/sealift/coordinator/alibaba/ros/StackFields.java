@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.Stack.Rollback;
@@ -93,9 +93,9 @@ record StackFields(ClusterState state) {
     return TIME.format(instant);
   }
 
-  Fields line(Stack stack) {
-    Fields fields =
-        new Fields()
+  ResponseFields line(Stack stack) {
+    ResponseFields fields =
+        new ResponseFields()
             .put("StackId", stack.stackId())
             .put("StackName", stack.name())
             .put("RegionId", stack.region().value())
@@ -105,17 +105,17 @@ record StackFields(ClusterState state) {
             .put("UpdateTime", time(job(stack).finishedAt().orElse(stack.createdAt())))
             .put("DisableRollback", stack.rollback().isEmpty())
             .put("ResourceGroupId", stack.resourceGroup())
-            .array("Tags", Fields.pairs(stack.tags(), "Key", "Value"));
+            .array("Tags", ResponseFields.pairs(stack.tags(), "Key", "Value"));
     stack.timeoutMinutes().ifPresent(minutes -> fields.put("TimeoutInMinutes", minutes));
     return fields;
   }
 
-  Fields whole(Stack stack) {
+  ResponseFields whole(Stack stack) {
     Map<String, String> parameters = new TreeMap<>(stack.parameters());
     parameters.put("ALIYUN::Region", stack.region().value());
     return line(stack)
         .put("DeletionProtection", "Disabled")
-        .array("Parameters", Fields.pairs(parameters, "ParameterKey", "ParameterValue"));
+        .array("Parameters", ResponseFields.pairs(parameters, "ParameterKey", "ParameterValue"));
   }
 
   private String source(Stack stack) {
@@ -123,7 +123,7 @@ record StackFields(ClusterState state) {
   }
 
   /** Returns the outputs: the source image, and the copies that exist. */
-  Stream<Fields> outputs(Stack stack) {
+  Stream<ResponseFields> outputs(Stack stack) {
     List<String> copies =
         targets(stack).stream()
             .filter(this::hasImage)
@@ -131,27 +131,27 @@ record StackFields(ClusterState state) {
             .map(ImageId::value)
             .toList();
     return Stream.of(
-        new Fields()
+        new ResponseFields()
             .put("OutputKey", "CustomImageId")
             .put("Description", "The source image.")
             .put("OutputValue", source(stack)),
-        new Fields()
+        new ResponseFields()
             .put("OutputKey", "CopyImageIds")
             .put("Description", "The copies.")
             .array("OutputValue", copies));
   }
 
-  Fields resources(Stack stack) {
+  ResponseFields resources(Stack stack) {
     List<TargetCopy> targets = targets(stack);
-    return new Fields()
+    return new ResponseFields()
         .array(
             "Resources",
             IntStream.range(0, targets.size())
                 .mapToObj(index -> resource(stack, targets.get(index), index)));
   }
 
-  private Fields resource(Stack stack, TargetCopy target, int index) {
-    return new Fields()
+  private ResponseFields resource(Stack stack, TargetCopy target, int index) {
+    return new ResponseFields()
         .put("LogicalResourceId", name(index))
         .put("PhysicalResourceId", target.imageId().map(ImageId::value).orElse(""))
         .put("ResourceType", RESOURCE_TYPE)

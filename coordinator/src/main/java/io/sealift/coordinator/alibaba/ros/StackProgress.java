@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.ros;
 
-import io.sealift.coordinator.alibaba.rpc.Fields;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -16,9 +16,11 @@ import java.util.stream.IntStream;
  */
 record StackProgress(
     ClusterState state, ProgressAggregator progress, Instant now, List<TargetCopy> targets) {
-  Fields percentage() {
+  ResponseFields percentage() {
     long percent = targets.stream().mapToInt(this::percent).sum() / targets.size();
-    return new Fields().put("StackOperationProgress", percent).put("StackActionProgress", percent);
+    return new ResponseFields()
+        .put("StackOperationProgress", percent)
+        .put("StackActionProgress", percent);
   }
 
   private int percent(TargetCopy target) {
@@ -26,7 +28,7 @@ record StackProgress(
   }
 
   /** Returns the number of copies in each state, and the progress of the running ones. */
-  Fields counts() {
+  ResponseFields counts() {
     long available = targets.stream().filter(StackProgress::isAvailable).count();
     long waiting =
         targets.stream().filter(target -> target.state() instanceof TargetState.Waiting).count();
@@ -36,7 +38,7 @@ record StackProgress(
             .filter(index -> !(targets.get(index).state() instanceof TargetState.Waiting))
             .boxed()
             .toList();
-    return new Fields()
+    return new ResponseFields()
         .put("TotalResourceCount", targets.size())
         .put("SuccessResourceCount", available)
         .put("FailedResourceCount", targets.size() - available - waiting - running.size())
@@ -49,8 +51,8 @@ record StackProgress(
     return target.state() instanceof TargetState.Available;
   }
 
-  private Fields detail(int index) {
-    return new Fields()
+  private ResponseFields detail(int index) {
+    return new ResponseFields()
         .put("ResourceName", StackFields.name(index))
         .put("ResourceType", StackFields.RESOURCE_TYPE)
         .put("ProgressValue", percent(targets.get(index)))

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.coordinator.account.Authenticator.Effect;
+import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Honoured;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Ignored;
-import io.sealift.coordinator.alibaba.rpc.ParameterRule.Need;
+import io.sealift.coordinator.alibaba.rpc.ParameterRule.Optionality;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Refused;
 import java.util.Collection;
 import java.util.Collections;
@@ -42,10 +42,10 @@ public final class ActionSpec {
     CHANGE
   }
 
-  private final Product product;
+  private final AlibabaProduct product;
   private final String name;
   private final Access access;
-  private final Function<RpcCall, CompletionStage<Fields>> run;
+  private final Function<RpcCall, CompletionStage<ResponseFields>> run;
   private final Map<String, ParameterRule> rules = new LinkedHashMap<>();
 
   private RpcException forbidden =
@@ -57,7 +57,10 @@ public final class ActionSpec {
   private int maxBodyBytes = BODY_BYTES;
 
   ActionSpec(
-      Product product, String name, Access access, Function<RpcCall, CompletionStage<Fields>> run) {
+      AlibabaProduct product,
+      String name,
+      Access access,
+      Function<RpcCall, CompletionStage<ResponseFields>> run) {
     this.product = product;
     this.name = name;
     this.access = access;
@@ -66,7 +69,7 @@ public final class ActionSpec {
         new String[] {"OwnerId", "OwnerAccount", "ResourceOwnerId", "ResourceOwnerAccount"}) {
       ignored(legacy, LEGACY);
     }
-    if (product == Product.KMS) {
+    if (product == AlibabaProduct.KMS) {
       honoured("RegionId"); // KMS is regional, but the host name may contain the region.
       forbiddenAs("Forbidden.NoPermission", "This operation is forbidden by permission system.");
     }
@@ -74,7 +77,7 @@ public final class ActionSpec {
 
   public ActionSpec required(String... names) {
     for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Need.REQUIRED), ""));
+      add(new ParameterRule(each, new Honoured(Optionality.REQUIRED), ""));
     }
     return this;
   }
@@ -82,7 +85,7 @@ public final class ActionSpec {
   /** Adds optional parameters that work as documented. */
   public ActionSpec honoured(String... names) {
     for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Need.OPTIONAL), ""));
+      add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ""));
     }
     return this;
   }
@@ -90,7 +93,7 @@ public final class ActionSpec {
   /** Adds optional parameters that only Sealift has. */
   public ActionSpec added(String... names) {
     for (String each : names) {
-      add(new ParameterRule(each, new Honoured(Need.OPTIONAL), ADDED));
+      add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ADDED));
     }
     return this;
   }
@@ -121,13 +124,13 @@ public final class ActionSpec {
    * Returns what a request changes if it is sent a second time. A token that the action honours is
    * remembered, so the second request changes nothing.
    */
-  Effect effectOfRepeating(RpcParameters parameters) {
+  ReplayEffect effectOfRepeating(RpcParameters parameters) {
     @Nullable ParameterRule token = rules.get(TOKEN);
     boolean isRemembered =
         token != null
             && token.treatment() instanceof Honoured
             && parameters.text(TOKEN).isPresent();
-    return access == Access.LOOK || isRemembered ? Effect.NONE : Effect.SOME;
+    return access == Access.LOOK || isRemembered ? ReplayEffect.NONE : ReplayEffect.SOME;
   }
 
   /** Raises the body limit for one parameter with a text of up to this many bytes. */
@@ -156,9 +159,12 @@ public final class ActionSpec {
     return this;
   }
 
-/** Checks a request's parameters against this declaration.
- * @throws RpcException with {@code UnsupportedParameter} for an undeclared parameter, or the documented code for a missing, invalid or refused one
- */
+  /**
+   * Checks a request's parameters against this declaration.
+   *
+   * @throws RpcException with {@code UnsupportedParameter} for an undeclared parameter, or the
+   *     documented code for a missing, invalid or refused one
+   */
   public void check(RpcParameters parameters) {
 
     for (String given : parameters.names()) {
@@ -166,7 +172,7 @@ public final class ActionSpec {
     }
     for (ParameterRule rule : rules.values()) {
       if (rule.treatment() instanceof Honoured honoured
-          && honoured.need() == Need.REQUIRED
+          && honoured.need() == Optionality.REQUIRED
           && !isGiven(rule.name(), parameters)) {
         throw RpcException.missing(rule.name());
       }
@@ -204,7 +210,7 @@ public final class ActionSpec {
     return maxBodyBytes;
   }
 
-  public Product product() {
+  public AlibabaProduct product() {
     return product;
   }
 
@@ -224,7 +230,7 @@ public final class ActionSpec {
    * Returns the fields of the response, without the request id. Throws {@link RpcException} to
    * refuse the request.
    */
-  CompletionStage<Fields> run(RpcCall call) {
+  CompletionStage<ResponseFields> run(RpcCall call) {
     return run.apply(call);
   }
 }

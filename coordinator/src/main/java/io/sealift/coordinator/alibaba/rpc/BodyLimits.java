@@ -18,15 +18,15 @@ final class BodyLimits {
   // Clients of the newer protocol send the action in a header, those of the older one in the query.
   private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=([A-Za-z]{1,64})(?:&|$)");
 
-  private final RpcActions actions;
+  private final RpcActionRegistry actions;
   private final Semaphore longBodies = new Semaphore(LONG_BODIES);
 
-  BodyLimits(RpcActions actions) {
+  BodyLimits(RpcActionRegistry actions) {
     this.actions = actions;
   }
 
-  Allowance of(HttpServerRequest request) {
-    return new Allowance(request, actions.maxBodyBytes(action(request)));
+  RequestLimit of(HttpServerRequest request) {
+    return new RequestLimit(request, actions.maxBodyBytes(action(request)));
   }
 
   private static String action(HttpServerRequest request) {
@@ -39,12 +39,12 @@ final class BodyLimits {
   }
 
   /** The limit for one request. Confined to its event loop. */
-  final class Allowance {
+  final class RequestLimit {
     private final HttpServerRequest request;
     private final int maxBytes;
     private boolean isLong;
 
-    private Allowance(HttpServerRequest request, int maxBytes) {
+    private RequestLimit(HttpServerRequest request, int maxBytes) {
       this.request = request;
       this.maxBytes = maxBytes;
     }

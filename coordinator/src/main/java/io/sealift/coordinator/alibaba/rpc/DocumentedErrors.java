@@ -1,7 +1,7 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.runtime.file.Resources;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,16 +32,16 @@ public final class DocumentedErrors {
 
   private DocumentedErrors() {}
 
-  public static RpcException of(Product product, String action, Refusal refusal) {
+  public static RpcException of(AlibabaProduct product, String action, Refusal refusal) {
     if (refusal.field().endsWith(".baseId")) {
       // Not the documented errors about an image or a snapshot, because those would blame the
       // source.
       String parameter = action.equals("CopySnapshot") ? "BaseSnapshotId" : "BaseImageId";
       String text =
-          refusal.reason() == Reason.INVALID
+          refusal.reason() == RefusalReason.INVALID
               ? refusal.text()
               : "must be yours, available, and in the destination region";
-      return of(product, action, Refusal.of(Reason.INVALID, parameter, text));
+      return of(product, action, Refusal.of(RefusalReason.INVALID, parameter, text));
     }
     return Stream.of(action, product.name(), OTHERS)
         .map(actions -> TABLE.get(actions + "/" + refusal.reason()))
@@ -71,7 +71,7 @@ public final class DocumentedErrors {
     if (columns.length != COLUMNS) {
       throw new IllegalStateException("%s: not %d columns: %s".formatted(FILE, COLUMNS, line));
     }
-    Reason reason = Reason.valueOf(columns[1].strip());
+    RefusalReason reason = RefusalReason.valueOf(columns[1].strip());
     Template template =
         new Template(Integer.parseInt(columns[2].strip()), columns[3].strip(), columns[4].strip());
     for (String action : columns[0].strip().split(" ", -1)) {

@@ -16,24 +16,29 @@ public final class Paging {
    *
    * @param head the response fields that describe the page
    */
-  public record Page<T>(List<T> items, Fields head) {
+  public record Page<T>(List<T> items, ResponseFields head) {
     /** Returns the response, with the items as {@code "names":{"name":[…]}}. */
-    public Fields list(String names, String name, Function<T, Fields> shown) {
+    public ResponseFields list(String names, String name, Function<T, ResponseFields> shown) {
       return head.list(names, name, items.stream().map(shown));
     }
   }
 
-  /** Returns the page that {@code PageNumber} and {@code PageSize} select. 
- * @throws RpcException with {@code InvalidParameter} if either is out of range
- */
-  public static <T> Page<T> numbered(RpcParameters parameters, List<T> all) {
+  /**
+   * Returns the page that {@code PageNumber} and {@code PageSize} select.
+   *
+   * @throws RpcException with {@code InvalidParameter} if either is out of range
+   */
+  public static <T> Page<T> byNumber(RpcParameters parameters, List<T> all) {
     int number = parameters.number("PageNumber", 1, MAX_PAGE).orElse(1);
     int size = parameters.number("PageSize", 1, MAX_SIZE).orElse(10);
     int from = (int) Math.min(all.size(), (number - 1L) * size);
     int to = Math.min(all.size(), from + size);
     return new Page<>(
         List.copyOf(all.subList(from, to)),
-        new Fields().put("TotalCount", all.size()).put("PageNumber", number).put("PageSize", size));
+        new ResponseFields()
+            .put("TotalCount", all.size())
+            .put("PageNumber", number)
+            .put("PageSize", size));
   }
 
   public static boolean isByToken(RpcParameters parameters) {
@@ -41,14 +46,15 @@ public final class Paging {
   }
 
   /** Returns the page that the request selects, by token or by number. */
-  public static <T> Page<T> either(
+  public static <T> Page<T> byTokenOrNumber(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place) {
     if (!isByToken(parameters)) {
-      return numbered(parameters, all);
+      return byNumber(parameters, all);
     }
     int most = parameters.number("MaxResults", 1, MAX_SIZE).orElse(10);
-    Page<T> page = following(parameters, scope, all, place, most);
-    return new Page<>(page.items(), new Fields().put("TotalCount", all.size()).plus(page.head()));
+    Page<T> page = byToken(parameters, scope, all, place, most);
+    return new Page<>(
+        page.items(), new ResponseFields().put("TotalCount", all.size()).plus(page.head()));
   }
 
   /**
@@ -57,9 +63,9 @@ public final class Paging {
    *
    * @param scope identifies the list; tokens of other lists are refused
    * @param all the complete list, sorted by position
- * @throws RpcException with {@code InvalidParameter} if the token is not one of this list
+   * @throws RpcException with {@code InvalidParameter} if the token is not one of this list
    */
-  public static <T> Page<T> following(
+  public static <T> Page<T> byToken(
       RpcParameters parameters, String scope, List<T> all, Function<T, PageToken> place, int most) {
     int from =
         parameters
@@ -68,7 +74,8 @@ public final class Paging {
             .orElse(0);
     int to = Math.min(all.size(), from + most);
     String next = to < all.size() ? place.apply(all.get(to - 1)).token(scope) : "";
-    return new Page<>(List.copyOf(all.subList(from, to)), new Fields().put("NextToken", next));
+    return new Page<>(
+        List.copyOf(all.subList(from, to)), new ResponseFields().put("NextToken", next));
   }
 
   private static <T> int behind(PageToken last, List<T> all, Function<T, PageToken> place) {

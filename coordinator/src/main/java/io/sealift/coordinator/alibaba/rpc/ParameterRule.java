@@ -13,7 +13,7 @@ public record ParameterRule(String name, Treatment treatment, String note) {
   public sealed interface Treatment {}
 
   /** The parameter works as documented. */
-  public record Honoured(Need need) implements Treatment {}
+  public record Honoured(Optionality need) implements Treatment {}
 
   /**
    * The parameter changes nothing, because the reference says so or because there is nothing to
@@ -35,7 +35,7 @@ public record ParameterRule(String name, Treatment treatment, String note) {
   public record Refused(int status, String code, String message) implements Treatment {}
 
   /** Whether a request must contain the parameter. */
-  public enum Need {
+  public enum Optionality {
     REQUIRED,
     OPTIONAL
   }

@@ -8,9 +8,9 @@ import java.util.function.Function;
  * Adds the actions of one interface. Each method returns the new action's declaration, to add its
  * parameters.
  */
-public record ProductActions(RpcActions all, Product product) {
+public record ProductActions(RpcActionRegistry all, AlibabaProduct product) {
   /** Adds an action that only reads, and answers at once. */
-  public ActionSpec look(String name, Function<RpcCall, Fields> run) {
+  public ActionSpec read(String name, Function<RpcCall, ResponseFields> run) {
     return all.add(
         new ActionSpec(
             product,
@@ -19,7 +19,7 @@ public record ProductActions(RpcActions all, Product product) {
             run.andThen(CompletableFuture::completedFuture)));
   }
 
-  public ActionSpec change(String name, Function<RpcCall, CompletionStage<Fields>> run) {
+  public ActionSpec change(String name, Function<RpcCall, CompletionStage<ResponseFields>> run) {
     return all.add(new ActionSpec(product, name, ActionSpec.Access.CHANGE, run));
   }
 }

@@ -1,11 +1,11 @@
 package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.account.Authentication;
-import io.sealift.coordinator.account.Authentication.Signed;
+import io.sealift.coordinator.account.Authentication.SignatureInfo;
 import io.sealift.coordinator.account.Authenticator;
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.account.SignatureDate;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.Acs3Signature;
 import io.sealift.security.signature.RpcSignature;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Authenticates the sender of a request by either of the two signatures. */
-public record RpcAuthenticator(Authenticator authenticator, OldSignature oldSignature) {
+public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolicy oldSignature) {
   /** The parameters of the older protocol that are common to all actions. */
   static final Set<String> COMMON =
       Set.of(
@@ -58,7 +58,7 @@ public record RpcAuthenticator(Authenticator authenticator, OldSignature oldSign
   }
 
   private Authentication byParameters(RpcRequest request, Instant now) {
-    if (oldSignature == OldSignature.REFUSED) {
+    if (oldSignature == LegacySignaturePolicy.REFUSED) {
       throw new RpcException(
           400, "IncompleteSignature", "This service takes the signature ACS3-HMAC-SHA256 only.");
     }
@@ -87,7 +87,7 @@ public record RpcAuthenticator(Authenticator authenticator, OldSignature oldSign
     Set<String> strings = new LinkedHashSet<>();
     strings.add(RpcSignature.stringToSign(method, pairs));
     strings.add(RpcSignature.stringToSignWithoutEmpty(method, pairs));
-    Signed signed = new Signed(accessKeyId, nonce, date);
+    SignatureInfo signed = new SignatureInfo(accessKeyId, nonce, date);
     return explained(
         () -> authenticator.authenticate(signed, strings, signature, now),
         () -> strings.iterator().next());
@@ -106,7 +106,7 @@ public record RpcAuthenticator(Authenticator authenticator, OldSignature oldSign
     try {
       return check.get();
     } catch (RefusedException e) {
-      if (e.refusal().reason() != Reason.WRONG_SIGNATURE) {
+      if (e.refusal().reason() != RefusalReason.WRONG_SIGNATURE) {
         throw e;
       }
       throw new RpcException(

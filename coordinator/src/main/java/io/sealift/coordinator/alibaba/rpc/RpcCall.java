@@ -3,7 +3,7 @@ package io.sealift.coordinator.alibaba.rpc;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.http.AuthenticatedRequest;
-import io.sealift.coordinator.http.Commands;
+import io.sealift.coordinator.http.CommandGateway;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import java.time.Instant;
@@ -23,7 +23,7 @@ public record RpcCall(
     RpcParameters parameters,
     Instant now,
     String host,
-    Commands commands)
+    CommandGateway commands)
     implements AuthenticatedRequest {
   @Override
   public AccountId account() {
@@ -47,7 +47,7 @@ public record RpcCall(
   }
 
   /** Sends a command to the engine, for an action with an empty response. */
-  public CompletionStage<Fields> send(Command command) {
-    return send(command, subject -> new Fields());
+  public CompletionStage<ResponseFields> send(Command command) {
+    return send(command, subject -> new ResponseFields());
   }
 }

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.alibaba.rpc;
 
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 
 /** Refuses a request with a documented code. */
@@ -11,7 +11,7 @@ public final class RpcException extends RefusedException {
 
   /** Creates a refusal. The code is spelled as documented, including misspellings. */
   public RpcException(int status, String code, String message) {
-    super(Reason.INVALID, "", message);
+    super(RefusalReason.INVALID, "", message);
     this.status = status;
     this.code = code;
     this.reason = message;

@@ -27,8 +27,11 @@ public final class RpcParameters {
     this.values = values;
   }
 
-  /** Indexes the parameters by name.
- * @throws RpcException with {@code InvalidParameter} if a parameter is repeated */
+  /**
+   * Indexes the parameters by name.
+   *
+   * @throws RpcException with {@code InvalidParameter} if a parameter is repeated
+   */
   public static RpcParameters of(List<Map.Entry<String, String>> pairs) {
     Map<String, String> values = new LinkedHashMap<>();
     for (Map.Entry<String, String> pair : pairs) {
@@ -62,15 +65,20 @@ public final class RpcParameters {
     return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
   }
 
-  /** Returns the value of a mandatory parameter.
- * @throws RpcException with {@code MissingParameter} if it is missing or empty */
+  /**
+   * Returns the value of a mandatory parameter.
+   *
+   * @throws RpcException with {@code MissingParameter} if it is missing or empty
+   */
   public String required(String name) {
     return text(name).orElseThrow(() -> RpcException.missing(name));
   }
 
-/** Returns a boolean parameter.
- * @throws RpcException with {@code InvalidParameter} unless it is true or false
- */
+  /**
+   * Returns a boolean parameter.
+   *
+   * @throws RpcException with {@code InvalidParameter} unless it is true or false
+   */
   public Optional<Boolean> flag(String name) {
     return text(name)
         .map(
@@ -82,9 +90,11 @@ public final class RpcParameters {
                 });
   }
 
-/** Returns an integer parameter.
- * @throws RpcException with {@code InvalidParameter} unless it is within the inclusive bounds
- */
+  /**
+   * Returns an integer parameter.
+   *
+   * @throws RpcException with {@code InvalidParameter} unless it is within the inclusive bounds
+   */
   public Optional<Integer> number(String name, int least, int most) {
     return text(name)
         .map(
@@ -151,8 +161,11 @@ public final class RpcParameters {
     }
   }
 
-  /** Splits a parameter at its commas.
- * @throws RpcException with {@code InvalidParameter} for more than 100 parts */
+  /**
+   * Splits a parameter at its commas.
+   *
+   * @throws RpcException with {@code InvalidParameter} for more than 100 parts
+   */
   public List<String> commaList(String name) {
     List<String> parts = new ArrayList<>();
     for (String part : text(name).orElse("").split(",", -1)) {

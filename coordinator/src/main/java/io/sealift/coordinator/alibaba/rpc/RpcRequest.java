@@ -87,8 +87,8 @@ record RpcRequest(
   }
 
   /** Returns the interface that determines the format of errors. */
-  Product product() {
-    return Product.ofVersion(version()).orElse(Product.ECS);
+  AlibabaProduct product() {
+    return AlibabaProduct.ofVersion(version()).orElse(AlibabaProduct.ECS);
   }
 
   /**

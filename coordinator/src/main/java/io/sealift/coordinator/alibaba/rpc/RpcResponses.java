@@ -42,7 +42,7 @@ final class RpcResponses {
     body.put("HostId", request.host());
     body.put("Code", error.code());
     body.put("Message", error.reason());
-    if (request.product() == Product.KMS) {
+    if (request.product() == AlibabaProduct.KMS) {
       body.put("HttpStatus", error.status());
     }
     body.put(

@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.account.Authentication;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
-import io.sealift.coordinator.alibaba.rpc.BodyLimits.Allowance;
+import io.sealift.coordinator.alibaba.rpc.BodyLimits.RequestLimit;
 import io.sealift.coordinator.audit.RequestAudit;
 import io.sealift.coordinator.http.HttpExchange;
 import io.sealift.coordinator.http.RequestHead;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline;
 import io.sealift.coordinator.http.Response;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
@@ -33,10 +33,11 @@ public final class RpcServer implements Handler<HttpServerRequest> {
 
   private final RequestPipeline pipeline;
   private final RpcAuthenticator authenticator;
-  private final RpcActions actions;
+  private final RpcActionRegistry actions;
   private final BodyLimits limits;
 
-  public RpcServer(RequestPipeline pipeline, RpcAuthenticator authenticator, RpcActions actions) {
+  public RpcServer(
+      RequestPipeline pipeline, RpcAuthenticator authenticator, RpcActionRegistry actions) {
     this.pipeline = pipeline;
     this.authenticator = authenticator;
     this.actions = actions;
@@ -50,9 +51,9 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     HttpExchange exchange = pipeline.begin(httpRequest, requestId);
     try {
       if (!METHODS.contains(httpRequest.method().name())) {
-        throw new RefusedException(Reason.METHOD_NOT_ALLOWED, "method", "GET or POST");
+        throw new RefusedException(RefusalReason.METHOD_NOT_ALLOWED, "method", "GET or POST");
       }
-      Allowance allowance = limits.of(httpRequest);
+      RequestLimit allowance = limits.of(httpRequest);
       RequestHead head = RequestHead.of(exchange, BodyFormat.FORM, allowance.maxBytes());
       pipeline
           .body(exchange, allowance::keep)
@@ -60,7 +61,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
           .thenAccept(request -> handle(exchange, request))
           .exceptionally(
               failure -> {
-                refuse(exchange, RequestPipeline.rootOf(failure));
+                refuse(exchange, RequestPipeline.unwrap(failure));
                 return null;
               });
     } catch (RefusedException e) {
@@ -88,17 +89,17 @@ public final class RpcServer implements Handler<HttpServerRequest> {
     if (request.version().isEmpty()) {
       throw RpcException.missing("Version");
     }
-    audit.claims(request.claimedKey());
+    audit.setClaimedKey(request.claimedKey());
     Authentication caller =
         pipeline.authenticate(exchange, audit, now -> authenticator.authenticate(request, now));
     ActionSpec spec = actions.require(request.version(), request.action());
 
     RpcParameters parameters = RpcParameters.of(request.pairs()).without(RpcAuthenticator.COMMON);
     if (spec.access() != Access.LOOK) {
-      audit.changes();
+      audit.markAsChange();
       parameters
           .names()
-          .forEach(name -> parameters.text(name).ifPresent(v -> audit.names(name, v)));
+          .forEach(name -> parameters.text(name).ifPresent(v -> audit.addIds(name, v)));
     }
     requireMay(caller.identity(), spec, audit);
     spec.check(parameters);
@@ -111,7 +112,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             request.host(),
             pipeline.services().commands());
     return pipeline
-        .admit(caller, spec.effectOfRepeating(parameters), audit)
+        .checkReplay(caller, spec.effectOfRepeating(parameters), audit)
         .thenComposeAsync(admitted -> spec.run(call), workers)
         .thenApply(fields -> success(exchange, request, spec.name(), fields.node(), audit));
   }
@@ -122,7 +123,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
       String action,
       ObjectNode fields,
       RequestAudit audit) {
-    audit.names(fields);
+    audit.addIds(fields);
     return RpcResponses.success(exchange, request, action, fields);
   }
 

@@ -20,7 +20,9 @@ public final class ConsoleServer {
           + " connect-src 'self'; font-src 'self'; base-uri 'none'; form-action 'self';"
           + " frame-ancestors 'none'";
 
-  /** Loaded once per process, because hashing and compressing the files dominates a server's start. */
+  /**
+   * Loaded once per process, because hashing and compressing the files dominates a server's start.
+   */
   private static final ConsoleFiles FILES = new ConsoleFiles();
 
   public static boolean serves(String path) {
@@ -29,12 +31,12 @@ public final class ConsoleServer {
 
   /** Responds when the whole request has arrived. Ignores a request body. */
   public void handle(HttpServerRequest request) {
-    ConnectionGuard.Place place = ConnectionGuard.placeOf(request);
+    ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
     place.awaitBody();
     request.endHandler(
         ended -> {
           answer(request);
-          place.answered();
+          place.responseSent();
         });
   }
 

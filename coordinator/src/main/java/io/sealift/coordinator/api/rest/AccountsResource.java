@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.access.KafkaAccess;
-import io.sealift.coordinator.account.AccessKeyMint;
-import io.sealift.coordinator.account.LastUses;
+import io.sealift.coordinator.account.AccessKeyFactory;
+import io.sealift.coordinator.account.AccessKeyUseTracker;
 import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand.AddAccessKey;
@@ -10,21 +10,21 @@ import io.sealift.coordinator.command.AccountCommand.ChangeAccessKey;
 import io.sealift.coordinator.command.AccountCommand.CreateAccount;
 import io.sealift.coordinator.command.AccountCommand.KeyChange;
 import io.sealift.coordinator.command.AccountCommand.NewKey;
-import io.sealift.coordinator.http.Call;
-import io.sealift.coordinator.http.Commands;
+import io.sealift.coordinator.http.CommandGateway;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.rules.AccessKeyLegacy;
+import io.sealift.coordinator.rules.AccessKeyResources;
 import io.sealift.coordinator.rules.AccountRules;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyJson;
@@ -38,7 +38,7 @@ import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.AccountApi.NewAccount;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
@@ -55,9 +55,9 @@ import java.util.stream.Stream;
 /** {@code /v1/accounts}, for administrators. A secret is returned only when it is created. */
 public record AccountsResource(
     ClusterView view,
-    Commands commands,
-    AccessKeyMint mint,
-    LastUses lastUses,
+    CommandGateway commands,
+    AccessKeyFactory mint,
+    AccessKeyUseTracker lastUses,
     ClusterCertificates certificates,
     KafkaAccess kafka) {
   private static final String ACCOUNT = "accountId";
@@ -73,7 +73,7 @@ public record AccountsResource(
         .delete(AccountApi.DELETE_ACCESS_KEY, changeAccessKey(KeyChange.DELETE));
   }
 
-  private Response listAccounts(Call call) {
+  private Response listAccounts(RestCall call) {
     call.requireAdministrator();
     return Response.ok(
         new AccountsJson(
@@ -87,7 +87,7 @@ public record AccountsResource(
   private AccountJson json(ClusterState state, Account account) {
     return new AccountJson(
         account.accountId(),
-        Open.of(account.role()),
+        OpenEnum.of(account.role()),
         account.createdAt(),
         account.accessKeys().stream()
             .map(
@@ -104,11 +104,11 @@ public record AccountsResource(
   }
 
   /** Creates an account with its first access key. */
-  private CompletionStage<Response> createAccount(Call call) {
+  private CompletionStage<Response> createAccount(RestCall call) {
     call.requireAdministrator();
-    Permissions.requireNoLater(call.identity(), Optional.empty());
+    Permissions.requireNoLaterExpiry(call.identity(), Optional.empty());
     NewAccount body = call.body(NewAccount.class);
-    AccessKeyMint.Minted minted = mint.mint();
+    AccessKeyFactory.GeneratedKey minted = mint.create();
     NewAccessKey shown = shown(call, body.accountId(), minted.key(), Optional.empty());
     return commands.send(
         call,
@@ -124,7 +124,7 @@ public record AccountsResource(
    * leave a key with a lost secret.
    */
   private NewAccessKey shown(
-      Call call, String account, AccessKey key, Optional<AccountId> producer) {
+      RestCall call, String account, AccessKey key, Optional<AccountId> producer) {
     return new NewAccessKey(
         account,
         key.id(),
@@ -133,7 +133,7 @@ public record AccountsResource(
         producer.map(id -> certificates.forProducer(id, key.id())));
   }
 
-  private CompletionStage<Response> createAccessKey(Call call) {
+  private CompletionStage<Response> createAccessKey(RestCall call) {
     call.requireAdministrator();
     AccessKeyRequest body = call.body(AccessKeyRequest.class);
     Optional<Instant> expiresAt =
@@ -141,14 +141,14 @@ public record AccountsResource(
     if (body.expiresInSeconds().filter(seconds -> seconds < 1).isPresent()) {
       throw RefusedException.invalid("expiresInSeconds", "must be at least 1");
     }
-    Permissions.requireNoLater(call.identity(), expiresAt);
-    call.audit().sets("allow", body.allow().map(KeyPermission::name).orElse("ALL"));
+    Permissions.requireNoLaterExpiry(call.identity(), expiresAt);
+    call.audit().addValue("allow", body.allow().map(KeyPermission::name).orElse("ALL"));
     body.regions()
         .orElse(List.of())
-        .forEach(region -> call.audit().names("region", region.value()));
-    expiresAt.ifPresent(at -> call.audit().sets("expires", at));
+        .forEach(region -> call.audit().addIds("region", region.value()));
+    expiresAt.ifPresent(at -> call.audit().addValue("expires", at));
     String account = call.id(ACCOUNT, text -> text);
-    AccessKeyMint.Minted minted = mint.mint();
+    AccessKeyFactory.GeneratedKey minted = mint.create();
     Optional<Boolean> produces = body.kafka().filter(wanted -> wanted);
     Optional<AccountId> producer = produces.map(wanted -> producer(call, account, body));
     NewAccessKey shown = shown(call, account, minted.key(), producer);
@@ -172,8 +172,8 @@ public record AccountsResource(
         .thenCompose(key -> kafka.updateAccess().handle((done, failure) -> Response.ok(shown)));
   }
 
-  private AccountId producer(Call call, String account, AccessKeyRequest body) {
-    call.audit().sets("kafka", true);
+  private AccountId producer(RestCall call, String account, AccessKeyRequest body) {
+    call.audit().addValue("kafka", true);
     if (body.allow().isPresent()) {
       throw RefusedException.invalid(
           "allow",
@@ -184,7 +184,7 @@ public record AccountsResource(
 
   /** Changes an access key. For a producer's key, the response also waits for Kafka's ACLs. */
   private CompletionStage<Response> change(
-      Call call, ChangeAccessKey command, Function<String, Response> answer) {
+      RestCall call, ChangeAccessKey command, Function<String, Response> answer) {
     boolean produces =
         view.read(state -> state.account(command.accountId()))
             .flatMap(account -> account.accessKey(command.accessKeyId()))
@@ -214,7 +214,7 @@ public record AccountsResource(
                     allow, body.regions().orElse(List.of()), body.images().orElse(List.of())));
   }
 
-  private CompletionStage<Response> disableAccessKey(Call call) {
+  private CompletionStage<Response> disableAccessKey(RestCall call) {
     call.requireAdministrator();
     String account = call.id(ACCOUNT, text -> text);
     Optional<String> successor = call.body(DisableRequest.class).successor();
@@ -227,16 +227,16 @@ public record AccountsResource(
   }
 
   private static List<ImportedVersion> imported(ClusterState state, String account, String key) {
-    Map<NameId, Map<VersionId, VersionId>> repeats = new HashMap<>();
-    return new AccessKeyLegacy(state, new AccountId(account), key)
+    Map<ImageNameId, Map<VersionId, VersionId>> repeats = new HashMap<>();
+    return new AccessKeyResources(state, new AccountId(account), key)
         .versions()
         .filter(version -> !version.has(Version.Status.WITHDRAWN))
         .map(Version::id)
         .map(
             id -> {
-              NamedVersions named = new NamedVersions(state, id.nameId());
+              ImageVersions named = new ImageVersions(state, id.nameId());
               VersionId first =
-                  repeats.computeIfAbsent(id.nameId(), name -> named.repeats()).get(id);
+                  repeats.computeIfAbsent(id.nameId(), name -> named.duplicates()).get(id);
               return new ImportedVersion(
                   id.toString(),
                   named.createdAt(id),

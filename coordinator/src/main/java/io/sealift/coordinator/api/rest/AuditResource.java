@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.operations.audit.AuditReader;
 import io.sealift.operations.audit.AuditReader.Question;
 import io.sealift.protocol.api.AccountApi;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import java.io.IOException;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public record AuditResource(Optional<AuditReader> log) {
   }
 
   /** Reads the audit log of this coordinator. The newest record is first. */
-  private Response listAudit(Call call) {
+  private Response listAudit(RestCall call) {
     call.requireAdministrator();
     AuditReader reader =
         log.orElseThrow(
@@ -38,7 +38,7 @@ public record AuditResource(Optional<AuditReader> log) {
       return Response.ok(reader.find(call.query(Question.class)));
     } catch (IOException e) {
       LOGGER.atError().addKeyValue("reason", e.toString()).log("audit log cannot be read");
-      throw new RefusedException(Reason.INTERNAL, "log.audit-file", "cannot be read");
+      throw new RefusedException(RefusalReason.INTERNAL, "log.audit-file", "cannot be read");
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.backup.RecoveryFile;
-import io.sealift.coordinator.http.Call;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.operations.backup.RecoveryKeys;
 import io.sealift.operations.backup.SealedBackup;
@@ -37,13 +37,13 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /** Shows each machine's last complete backup, and whether it is on another machine. */
-  private Response getBackups(Call call) {
+  private Response getBackups(RestCall call) {
     call.requireAdministrator();
     return Response.ok(backups.status());
   }
 
   /** Starts new backups of all machines. They have ended when {@code running} is false. */
-  private CompletionStage<Response> createBackup(Call call) {
+  private CompletionStage<Response> createBackup(RestCall call) {
     call.requireAdministrator();
     call.requireNoBody();
     if (backups.recovery().isEmpty()) {
@@ -54,14 +54,14 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /** Lists the intact backups that this coordinator keeps. */
-  private Response listBackupFiles(Call call) {
+  private Response listBackupFiles(RestCall call) {
     call.requireAdministrator();
     return Response.ok(
-        new BackupFilesJson(backups.recovery().map(RecoveryFile::keys), backups.files()));
+        new BackupFilesJson(backups.recovery().map(PublicRecoveryKeyFile::keys), backups.files()));
   }
 
   /** Returns a piece of an encrypted backup. */
-  private Response getBackupFile(Call call) {
+  private Response getBackupFile(RestCall call) {
     call.requireAdministrator();
     SealedBackup backup =
         backups
@@ -81,14 +81,14 @@ public record BackupsResource(ClusterBackups backups) {
   }
 
   /** Sets the first recovery key, or one that the present key has signed. Can be repeated. */
-  private CompletionStage<Response> setRecoveryKey(Call call) {
+  private CompletionStage<Response> setRecoveryKey(RestCall call) {
     call.requireAdministrator();
     NewRecoveryKey body = call.body(NewRecoveryKey.class);
     RecoveryKeys keys = body.recoveryKeys();
     if (!body.signer().publicKey().equals(keys.current().headOffice())) {
       throw RefusedException.invalid("signer", "does not belong to the new recovery key");
     }
-    call.audit().sets("recoveryKey", keys.current().fingerprint());
+    call.audit().addValue("recoveryKey", keys.current().fingerprint());
     backups.changeRecovery(
         present -> {
           if (present.isPresent()
@@ -98,7 +98,7 @@ public record BackupsResource(ClusterBackups backups) {
           }
           return present
               .filter(same -> same.keys().equals(keys))
-              .orElse(new RecoveryFile(keys, body.signer(), Optional.empty()));
+              .orElse(new PublicRecoveryKeyFile(keys, body.signer(), Optional.empty()));
         });
     backups.request();
     return CompletableFuture.completedFuture(Response.empty());
@@ -107,12 +107,12 @@ public record BackupsResource(ClusterBackups backups) {
   /**
    * Notes that an administrator has opened the backups with the recovery key, which ends a warning.
    */
-  private CompletionStage<Response> noteRecoveryKeyCheck(Call call) {
+  private CompletionStage<Response> noteRecoveryKeyCheck(RestCall call) {
     call.requireAdministrator();
     String proof = call.body(RecoveryKeyProof.class).proof();
     backups.changeRecovery(
         present -> {
-          RecoveryFile file = present.orElseThrow(BackupsResource::noKey);
+          PublicRecoveryKeyFile file = present.orElseThrow(BackupsResource::noKey);
           if (!file.keys().current().isProvenBy(proof)) {
             throw RefusedException.invalid("proof", "is not from the cluster's recovery key");
           }

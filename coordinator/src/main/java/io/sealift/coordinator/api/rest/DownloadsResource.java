@@ -1,17 +1,17 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.rules.ReadSource;
-import io.sealift.coordinator.rules.UsableImages;
+import io.sealift.coordinator.rules.ImageUsabilityRules;
+import io.sealift.coordinator.rules.ReadSourceSelector;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccessRight;
 import io.sealift.model.ImageId;
-import io.sealift.model.Right;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.TransferApi;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lets users read the disks of an own or shared image from an agent. */
-public record DownloadsResource(TransferOffers offers) {
+public record DownloadsResource(TransferTicketIssuer offers) {
   private static final String ID = "imageId";
 
   public void addTo(Routes routes) {
@@ -37,16 +37,16 @@ public record DownloadsResource(TransferOffers offers) {
   /**
    * Returns a ticket for each disk of an own or shared image. Agents accept tickets for 30 minutes.
    */
-  private CompletionStage<Response> downloadImage(Call call) {
+  private CompletionStage<Response> downloadImage(RestCall call) {
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
-    TransferOffers.Downloads disks =
+    TransferTicketIssuer.Downloads disks =
         call.read(
             state -> {
               Image image = visible(state, call, id);
               // Skip the check if a reported mismatch redirects the reader to another copy.
               if (trusted(state, call, image).equals(image)) {
-                UsableImages.require(state, image);
+                ImageUsabilityRules.require(state, image);
               }
               return disks(state, call, image, source(state, call, image));
             });
@@ -58,10 +58,10 @@ public record DownloadsResource(TransferOffers offers) {
    * Returns tickets as for a download, but also for a damaged image, and for the source of a
    * running copy. Readers wait after the status 503.
    */
-  private CompletionStage<Response> readImage(Call call) {
+  private CompletionStage<Response> readImage(RestCall call) {
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
-    TransferOffers.Downloads disks =
+    TransferTicketIssuer.Downloads disks =
         call.read(
             state -> {
               Image image = current(state, call, id);
@@ -76,7 +76,7 @@ public record DownloadsResource(TransferOffers offers) {
    * gets another copy of the image, if there is one. The region checks the disk, and its owner sees
    * a problem.
    */
-  private CompletionStage<Response> reportMismatch(Call call) {
+  private CompletionStage<Response> reportMismatch(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     SnapshotId disk = call.body(MismatchReport.class).snapshotId();
     if (!call.read(state -> mayHaveRead(state, call, current(state, call, id), disk))) {
@@ -87,16 +87,17 @@ public record DownloadsResource(TransferOffers offers) {
         reported -> Response.empty());
   }
 
-  private static boolean mayHaveRead(ClusterState state, Call call, Image image, SnapshotId disk) {
+  private static boolean mayHaveRead(
+      ClusterState state, RestCall call, Image image, SnapshotId disk) {
     return state.imagesOf(disk).anyMatch(other -> other.isFinished() && mayRead(state, call, other))
         || source(state, call, image).snapshots().contains(disk);
   }
 
-  private Image trusted(ClusterState state, Call call, Image usual) {
-    return ReadSource.trusted(
+  private Image trusted(ClusterState state, RestCall call, Image usual) {
+    return ReadSourceSelector.trusted(
         state,
         usual,
-        Mismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
+        DigestMismatch.Reporter.ofKey(call.account(), call.identity().accessKeyId()),
         other -> mayRead(state, call, other),
         region -> offers.agents().pickForTransfer(region, call.now()).isPresent());
   }
@@ -108,7 +109,7 @@ public record DownloadsResource(TransferOffers offers) {
               .formatted(source.region(), usual.region()));
     }
     String text =
-        image.isBeingMade()
+        image.isBeingCreated()
             ? "reading from region %s until the copy is available"
             : "the copy has failed; reading from region %s until you retry or repeat it";
     return image.isFinished() ? Optional.empty() : Optional.of(text.formatted(source.region()));
@@ -118,42 +119,43 @@ public record DownloadsResource(TransferOffers offers) {
    * Returns the image's replacement if it has one, because linked disks still name the failed or
    * lost copy.
    */
-  private static Image current(ClusterState state, Call call, ImageId id) {
+  private static Image current(ClusterState state, RestCall call, ImageId id) {
     Image image = visible(state, call, id);
-    return new NamedVersions(state, image.version().nameId())
+    return new ImageVersions(state, image.version().nameId())
         .replacement(image)
         .filter(other -> mayRead(state, call, other))
         .orElse(image);
   }
 
-  static Image visible(ClusterState state, Call call, ImageId id) {
+  static Image visible(ClusterState state, RestCall call, ImageId id) {
     return state
         .image(id)
         .filter(image -> mayRead(state, call, image))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  private static boolean mayRead(ClusterState state, Call call, Image image) {
+  private static boolean mayRead(ClusterState state, RestCall call, Image image) {
     return state.images().relation(call.account(), image).isPresent()
         && call.identity().covers(image);
   }
 
-  private static Image source(ClusterState state, Call call, Image image) {
-    return ReadSource.of(state, image, other -> mayRead(state, call, other));
+  private static Image source(ClusterState state, RestCall call, Image image) {
+    return ReadSourceSelector.of(state, image, other -> mayRead(state, call, other));
   }
 
   /** The tickets need the rights for the image, its usual source, and the copy that is read. */
-  private TransferOffers.Downloads disks(ClusterState state, Call call, Image image, Image usual) {
+  private TransferTicketIssuer.Downloads disks(
+      ClusterState state, RestCall call, Image image, Image usual) {
     Image source = trusted(state, call, usual);
-    Set<Right> rights = new HashSet<>(state.shares().rights(call.account(), image));
+    Set<AccessRight> rights = new HashSet<>(state.shares().rights(call.account(), image));
     rights.addAll(state.shares().rights(image.account(), usual));
     if (!source.equals(usual)) {
       rights.addAll(state.shares().rights(call.account(), source));
     }
     for (Image each : List.of(image, usual, source)) {
-      rights.addAll(TransferOffers.rights(call, each.imageId(), each.keyReference()));
+      rights.addAll(TransferTicketIssuer.rights(call, each.imageId(), each.keyReference()));
     }
-    return new TransferOffers.Downloads(
+    return new TransferTicketIssuer.Downloads(
         source.region(),
         image.region(),
         source
@@ -161,7 +163,8 @@ public record DownloadsResource(TransferOffers offers) {
             .filter(disk -> disk.committed().isPresent())
             .map(
                 disk ->
-                    new TransferOffers.Download(disk.snapshotId(), disk.geometry(), disk.digest()))
+                    new TransferTicketIssuer.Download(
+                        disk.snapshotId(), disk.geometry(), disk.digest()))
             .toList(),
         rights,
         notice(image, usual, source));

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.CatalogCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.HoldApi;
@@ -28,7 +28,7 @@ public final class HoldsResource {
   /**
    * Keeps an own image from deletion and retention. Repeating the request returns the same hold.
    */
-  private CompletionStage<Response> addHold(Call call) {
+  private CompletionStage<Response> addHold(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     NewHold body = call.body(NewHold.class);
     return call.send(
@@ -38,7 +38,7 @@ public final class HoldsResource {
   }
 
   /** Removes a hold. The cluster cannot check whether its disk still needs the image. */
-  private CompletionStage<Response> removeHold(Call call) {
+  private CompletionStage<Response> removeHold(RestCall call) {
     return call.send(
         new CatalogCommand.RemoveHold(
             call.id(ID, ImageId::new),

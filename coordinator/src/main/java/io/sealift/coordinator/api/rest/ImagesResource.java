@@ -4,13 +4,13 @@ import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.Removed;
-import io.sealift.coordinator.command.CatalogCommand.Resource;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
 import io.sealift.coordinator.command.Command.VerifyImage;
 import io.sealift.coordinator.command.HealthCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ImageQuery;
@@ -51,17 +51,17 @@ public record ImagesResource(CatalogReader catalog) {
         .post(ImageApi.REPAIR_IMAGE, this::repairImage);
   }
 
-  private Response listImages(Call call) {
+  private Response listImages(RestCall call) {
     ImageQuery query = call.query(ImageQuery.class);
     Instant now = call.now();
-    ListPage.Part<ImageJson> images =
+    ListPage.Slice<ImageJson> images =
         call.read(
             state -> catalog.images(state, call.account(), call.identity().scope(), query, now));
     return Response.ok(new ImagesJson(images.shown(), images.total()));
   }
 
   /** Creates an image from snapshots. It is available at once. */
-  private CompletionStage<Response> createImage(Call call) {
+  private CompletionStage<Response> createImage(RestCall call) {
     NewImage body = call.body(NewImage.class);
     CreateImageRequest request =
         new CreateImageRequest(
@@ -77,7 +77,7 @@ public record ImagesResource(CatalogReader catalog) {
         new CreateImage(request), image -> Response.ok(new ImageCreated(new ImageId(image))));
   }
 
-  private Response getImage(Call call) {
+  private Response getImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     Instant now = call.now();
     return call.read(state -> catalog.image(state, call.account(), id, now))
@@ -89,32 +89,35 @@ public record ImagesResource(CatalogReader catalog) {
    * Deletes an image and, unless {@code keepSnapshots} is true, its snapshots. For a lost image,
    * only the record is deleted.
    */
-  private CompletionStage<Response> deleteImage(Call call) {
+  private CompletionStage<Response> deleteImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     ImageDeletion query = call.query(ImageDeletion.class);
     boolean keep = query.keepSnapshots().orElse(false);
     return call.send(
         new DeleteImage(
-            Optional.empty(), id.value(), keep ? Retention.KEEP : Retention.DELETE, query.force()),
+            Optional.empty(),
+            id.value(),
+            keep ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
+            query.force()),
         subject -> Response.empty());
   }
 
   /** Replaces all tags of an image. */
-  private CompletionStage<Response> tagImage(Call call) {
+  private CompletionStage<Response> tagImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     return call.send(
         new ChangeTags(
-            Resource.IMAGE,
+            ResourceType.IMAGE,
             Optional.empty(),
             List.of(id.value()),
             call.body(ImageTags.class).tags(),
-            Removed.ALL,
+            TagRemoval.ALL,
             List.of()),
         subject -> Response.empty());
   }
 
   /** Decrypts and checks every block of an image. */
-  private CompletionStage<Response> verifyImage(Call call) {
+  private CompletionStage<Response> verifyImage(RestCall call) {
     call.requireNoBody();
     return call.send(new VerifyImage(call.id(ID, ImageId::new)), OperationsResource::accepted);
   }
@@ -122,7 +125,7 @@ public record ImagesResource(CatalogReader catalog) {
   /**
    * Repairs a damaged or lost image from a healthy copy. A repair that already runs is returned.
    */
-  private CompletionStage<Response> repairImage(Call call) {
+  private CompletionStage<Response> repairImage(RestCall call) {
     return call.send(
         new HealthCommand.RepairImage(
             call.id("imageId", ImageId::new), call.body(ImageRepair.class).from()),

@@ -7,14 +7,14 @@ import io.sealift.coordinator.account.Permissions;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.CompleteImport;
 import io.sealift.coordinator.command.Command.SubmitImport;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.JobReader;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
 import io.sealift.coordinator.rules.ImportComparison;
-import io.sealift.coordinator.rules.OlderVersions;
 import io.sealift.coordinator.rules.QuotaRules;
-import io.sealift.coordinator.rules.SeedKey;
+import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
@@ -26,8 +26,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.Reason;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TransferApi;
@@ -39,17 +39,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** {@code /v1/imports}. */
-public record ImportsResource(TransferOffers offers) {
+public record ImportsResource(TransferTicketIssuer offers) {
   private static final String ID = "jobId";
 
   /** The request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
   private static final int MAX_COMPLETE_BYTES = 1 << 20;
 
   private static final Refusal NO_UPLOADS =
-      Refusal.of(Reason.NOT_FOUND, "path", "a coordinator takes no disks, only an agent does")
+      Refusal.of(
+              RefusalReason.NOT_FOUND, "path", "a coordinator takes no disks, only an agent does")
           .with(Remedy.of("to upload a disk", "image import", "FILE"));
 
-  private record Found(TargetCopy target, List<TransferOffers.Upload> disks) {}
+  private record PendingUpload(TargetCopy target, List<TransferTicketIssuer.Upload> disks) {}
 
   public void addTo(Routes routes) {
     routes
@@ -64,7 +65,7 @@ public record ImportsResource(TransferOffers offers) {
    * Decides an import: a new version, the rest of an unfinished one, or an existing one. The
    * request can be repeated, also with another token. The status is 202 if there is a job.
    */
-  private CompletionStage<Response> createImport(Call call) {
+  private CompletionStage<Response> createImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
         .view()
@@ -78,7 +79,7 @@ public record ImportsResource(TransferOffers offers) {
   /**
    * Says what an import would be, and changes nothing. Without disks, it checks the other fields.
    */
-  private CompletionStage<Response> checkImport(Call call) {
+  private CompletionStage<Response> checkImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
     call.services()
         .view()
@@ -86,9 +87,9 @@ public record ImportsResource(TransferOffers offers) {
     return completedFuture(Response.ok(call.read(state -> check(state, call, request))));
   }
 
-  private static ImportAnswer check(ClusterState state, Call call, ImportRequest request) {
+  private static ImportAnswer check(ClusterState state, RestCall call, ImportRequest request) {
     var comparison = new ImportComparison(state, call.account(), request, call.identity()::covers);
-    return SeedKey.of(state, call.account(), call.identity().scope())
+    return SeedKeyPermissions.of(state, call.account(), call.identity().scope())
         .map(key -> comparison.answer(key.verdict(request)))
         .orElseGet(comparison::check);
   }
@@ -104,10 +105,10 @@ public record ImportsResource(TransferOffers offers) {
   }
 
   /** Returns a ticket for each disk of an import. Agents accept tickets for 30 minutes. */
-  private CompletionStage<Response> uploadImport(Call call) {
+  private CompletionStage<Response> uploadImport(RestCall call) {
     call.requireNoBody();
     CopyJobId id = call.id(ID, CopyJobId::new);
-    Found found =
+    PendingUpload found =
         call.read(state -> found(state, call.identity(), target(state, call.account(), id)));
     return completedFuture(
         Response.ok(
@@ -116,45 +117,46 @@ public record ImportsResource(TransferOffers offers) {
                 id,
                 found.target().region(),
                 found.disks(),
-                TransferOffers.rights(call, imageOf(found.target()), found.target().keyReference()),
+                TransferTicketIssuer.rights(
+                    call, imageOf(found.target()), found.target().keyReference()),
                 call.now())));
   }
 
-  private static Found found(ClusterState state, Identity caller, TargetCopy target) {
+  private static PendingUpload found(ClusterState state, Identity caller, TargetCopy target) {
     if (!(target.state() instanceof TargetState.Creating)) {
       throw RefusedException.conflict(
           "jobId", "the import accepts blocks only while it is CREATING");
     }
-    return new Found(
+    return new PendingUpload(
         target,
         IntStream.range(0, target.snapshots().size())
             .mapToObj(position -> disk(state, caller, target, position))
             .toList());
   }
 
-  private static TransferOffers.Upload disk(
+  private static TransferTicketIssuer.Upload disk(
       ClusterState state, Identity caller, TargetCopy target, int position) {
     SnapshotId id = target.snapshots().get(position);
     Snapshot snapshot =
         state
             .find(Snapshot.class, Snapshot.KIND + id)
             .orElseThrow(() -> new IllegalStateException("a target's snapshot is missing"));
-    return new TransferOffers.Upload(
+    return new TransferTicketIssuer.Upload(
         snapshot.geometry(),
         snapshot.compressed(),
         snapshot
             .prepared()
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
-        new OlderVersions(state).ofImport(target, position, snapshot, caller::covers),
-        QuotaRules.room(state, target.account(), target.region()),
+        new DeltaBaseSelector(state).ofImport(target, position, snapshot, caller::covers),
+        QuotaRules.remainingBytes(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
             .toList());
   }
 
   /** Completes an import after every block was uploaded. */
-  private CompletionStage<Response> completeImport(Call call) {
+  private CompletionStage<Response> completeImport(RestCall call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     UploadComplete body = call.body(UploadComplete.class);
     return call.send(new CompleteImport(id, body.disks()), subject -> Response.empty());

@@ -3,17 +3,17 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.Action;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.Response.Event;
-import io.sealift.coordinator.http.Response.Position;
+import io.sealift.coordinator.http.Response.StreamPosition;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.query.JobLookup;
 import io.sealift.coordinator.query.JobQuery;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.query.ListPage;
-import io.sealift.coordinator.query.OperationWatch;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 
 /** {@code /v1/jobs}. */
 public record JobsResource(
-    OperationWatch ends, JobLookup jobs, DryRun dryRun, KeyTrials keyTrials) {
+    CompletionWaiter ends, JobLookup jobs, DryRun dryRun, DryRunKeyChecks keyTrials) {
   private static final String ID = "jobId";
 
   public void addTo(Routes routes) {
@@ -60,14 +60,14 @@ public record JobsResource(
   }
 
   /** Returns the account's jobs. The newest is first, or the one that was archived last. */
-  private Response listJobs(Call call) {
+  private Response listJobs(RestCall call) {
     JobQuery query = call.query(JobQuery.class);
-    call.requireSightOfList(query.allAccounts());
-    ListPage.Part<JobJson> found = jobs.jobs(call.account(), query);
+    call.requireListAccess(query.allAccounts());
+    ListPage.Slice<JobJson> found = jobs.jobs(call.account(), query);
     return Response.ok(new JobsJson(found.shown(), found.total()));
   }
 
-  private CompletionStage<Response> getJob(Call call) {
+  private CompletionStage<Response> getJob(RestCall call) {
     CopyJobId id = jobId(call);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
     JobJson job = job(call, id);
@@ -79,7 +79,7 @@ public record JobsResource(
   }
 
   /** Returns the history of a job's targets. */
-  private Response showTimeline(Call call) {
+  private Response showTimeline(RestCall call) {
     CopyJobId id = jobId(call);
     return jobs.timeline(call.account(), id)
         .map(Response::ok)
@@ -87,7 +87,7 @@ public record JobsResource(
   }
 
   /** Copies an image or a snapshot to one or more regions, or answers 200 to a dry run. */
-  private CompletionStage<Response> createJob(Call call) {
+  private CompletionStage<Response> createJob(RestCall call) {
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
       List<PlannedTarget> planned =
@@ -101,7 +101,7 @@ public record JobsResource(
         job -> Response.accepted(accepted(call, new CopyJobId(job))));
   }
 
-  private AcceptedJob accepted(Call call, CopyJobId id) {
+  private AcceptedJob accepted(RestCall call, CopyJobId id) {
     return call.read(
         state ->
             JobReader.find(state, call.account(), id)
@@ -131,7 +131,7 @@ public record JobsResource(
   }
 
   /** Changes a job's rate limit, its priority or both. */
-  private CompletionStage<Response> limitJob(Call call) {
+  private CompletionStage<Response> limitJob(RestCall call) {
     CopyJobId id = jobId(call);
     JobLimit limits = call.body(JobLimit.class);
     if (limits.maxBytesPerSecond().isEmpty() && limits.priority().isEmpty()) {
@@ -146,7 +146,7 @@ public record JobsResource(
    * Sends the job at each change, and at least once a second. The stream ends after the event in
    * which the job has ended.
    */
-  private Response followJob(Call call) {
+  private Response followJob(RestCall call) {
     CopyJobId id = jobId(call);
     JobJson first = job(call, id);
     return new Response.Events(
@@ -156,17 +156,19 @@ public record JobsResource(
 
   private static Event event(JobJson job) {
     return new Event(
-        "job", job, job.state().is(JobState.RUNNING) ? Position.ONGOING : Position.LAST);
+        "job",
+        job,
+        job.state().is(JobState.RUNNING) ? StreamPosition.ONGOING : StreamPosition.LAST);
   }
 
-  private JobJson job(Call call, CopyJobId id) {
+  private JobJson job(RestCall call, CopyJobId id) {
     return jobs.job(call.account(), id)
         .map(job -> inScope(call, job))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
   /** Hides base images outside the caller's scope. Another access key may have chosen them. */
-  private static JobJson inScope(Call call, JobJson job) {
+  private static JobJson inScope(RestCall call, JobJson job) {
     Identity caller = call.identity();
     Predicate<BaseJson> isSeen =
         base ->
@@ -178,7 +180,7 @@ public record JobsResource(
             .toList());
   }
 
-  private static CopyJobId jobId(Call call) {
+  private static CopyJobId jobId(RestCall call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     if (call.read(state -> state.operation(id))
         .filter(operation -> operation.account().equals(call.account()))

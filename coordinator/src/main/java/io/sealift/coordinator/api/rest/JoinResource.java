@@ -1,20 +1,20 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.account.AccessKeyMint;
-import io.sealift.coordinator.account.RefusalLimit;
+import io.sealift.coordinator.account.AccessKeyFactory;
+import io.sealift.coordinator.account.AuthFailureLimiter;
 import io.sealift.coordinator.backup.ClusterBackups;
-import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.certificate.AuthoritySettings;
 import io.sealift.coordinator.certificate.ClusterCertificates;
 import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.rules.JoinRules;
-import io.sealift.coordinator.rules.JoinedKeys;
+import io.sealift.coordinator.rules.JoinedMachineKeys;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.JoinTokens;
@@ -56,9 +56,9 @@ import java.util.concurrent.CompletionStage;
 public record JoinResource(
     ClusterCertificates certificates,
     RegionReader regions,
-    RefusalLimit refusals,
+    AuthFailureLimiter refusals,
     ClusterBackups backups,
-    AccessKeyMint mint) {
+    AccessKeyFactory mint) {
   /** The body limit for creating a token. It fits the largest key ring backup in base64. */
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
@@ -78,14 +78,15 @@ public record JoinResource(
    * Tells what a machine needs to join, and whether the region's agents run. Does not use up the
    * token.
    */
-  private CompletionStage<Response> getJoinStatus(Call call) {
+  private CompletionStage<Response> getJoinStatus(RestCall call) {
     JoinTokens tokens = admit(call);
     RegionId region = tokens.region();
     Optional<AccountId> imagesOf =
         tokens.find(token(call.body(Joining.class)).id()).flatMap(JoinTokens.Token::imagesOf);
     Instant now = call.now();
     List<AgentRegistered> alive = regions.agents().aliveIn(region, now);
-    List<AgentJson> agents = alive.stream().map(agent -> RegionViews.agent(agent, true)).toList();
+    List<AgentJson> agents =
+        alive.stream().map(agent -> RegionJsonMapper.agent(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
             call.read(
@@ -95,23 +96,23 @@ public record JoinResource(
                         certificates.kafka(),
                         RegionStore.of(state, region).map(RegionStore::storeId),
                         KeyRingRecord.of(state, region).ringId(),
-                        RegionViews.store(alive, true),
-                        RegionViews.keyProtection(state, alive, account -> false),
+                        RegionJsonMapper.store(alive, true),
+                        RegionJsonMapper.keyProtection(state, alive, account -> false),
                         agents,
-                        RegionViews.links(state, regions.agents(), now).stream()
+                        RegionJsonMapper.links(state, regions.agents(), now).stream()
                             .filter(link -> List.of(link.source(), link.target()).contains(region))
                             .toList(),
                         imagesOf))));
   }
 
   /** Signs a certificate for the key. Afterwards, the token works only with this key. */
-  private CompletionStage<Response> join(Call call) {
+  private CompletionStage<Response> join(RestCall call) {
     JoinTokens tokens = admit(call);
     Joining body = call.body(Joining.class);
     // Signed first, so that a failure does not use up the token.
     String certificate = sign(call, tokens, key(body));
     JoinToken token = token(body);
-    Optional<String> ring = backups.joiningKeys().find(token);
+    Optional<String> ring = backups.joinKeyRings().find(token);
     RegionId region = tokens.region();
     return call.send(
         use(body, body.login().map(this::wanted)),
@@ -125,12 +126,12 @@ public record JoinResource(
                         .flatMap(login -> accessKeyId(call, stored(call, region, token), login)))));
   }
 
-  private JoinTokenCommand.WantedLogin wanted(SiteApi.JoiningLogin login) {
+  private JoinTokenCommand.RequestedLogin wanted(SiteApi.JoiningLogin login) {
     if (!login.secret().matches("[a-z0-9]{40}")) {
       throw RefusedException.invalid("login.secret", "must be 40 lower-case letters or digits");
     }
-    AccessKeyMint.Minted minted = mint.mint(login.secret());
-    return new JoinTokenCommand.WantedLogin(
+    AccessKeyFactory.GeneratedKey minted = mint.create(login.secret());
+    return new JoinTokenCommand.RequestedLogin(
         new AccountCommand.NewKey(minted.key().id(), minted.sealedSecret()), login.accessKeyId());
   }
 
@@ -139,7 +140,7 @@ public record JoinResource(
    * first use came with another secret.
    */
   private Optional<String> accessKeyId(
-      Call call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
+      RestCall call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
     return call.read(state -> token.imagesOf().flatMap(state::account))
         .flatMap(account -> token.accessKeyId().flatMap(account::accessKey))
         .filter(Account.StoredAccessKey::enabled)
@@ -154,7 +155,7 @@ public record JoinResource(
    * Issues the site's certificate with fixed host names. A site that could choose them could
    * impersonate a broker or a coordinator.
    */
-  private String sign(Call call, JoinTokens tokens, PublicKey key) {
+  private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
     // Use the journal's confirmed time if the clock is behind it. Otherwise the certificate could
     // be expired once the clock is corrected.
@@ -181,12 +182,13 @@ public record JoinResource(
     }
   }
 
-  private JoinTokens admit(Call call) {
+  private JoinTokens admit(RestCall call) {
     Instant now = call.now();
     try {
       JoinTokenCommand.UseJoinToken use = use(call.body(Joining.class), Optional.empty());
-      JoinTokens tokens = call.read(state -> JoinRules.admitted(state, use, now));
-      call.audit().by(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
+      JoinTokens tokens = call.read(state -> JoinRules.requireValidToken(state, use, now));
+      call.audit()
+          .setCaller(tokens.find(use.tokenId()).orElseThrow().createdBy().value(), "JOIN_TOKEN");
       return tokens;
     } catch (RefusedException e) {
       call.audit().deny();
@@ -195,7 +197,7 @@ public record JoinResource(
   }
 
   private static JoinTokenCommand.UseJoinToken use(
-      Joining body, Optional<JoinTokenCommand.WantedLogin> login) {
+      Joining body, Optional<JoinTokenCommand.RequestedLogin> login) {
     return new JoinTokenCommand.UseJoinToken(
         token(body).id(), Hashes.sha256Hex(key(body).getEncoded()), login);
   }
@@ -216,25 +218,25 @@ public record JoinResource(
    * Lists when the certificates of brokers, regions and this coordinator expire. Only for
    * administrators.
    */
-  private Response listCertificates(Call call) {
+  private Response listCertificates(RestCall call) {
     call.requireAdministrator();
     return Response.ok(
         new CertificatesJson(certificates.authority().isPresent(), certificates.list()));
   }
 
   /** Returns the certificates of the authority. A new site compares them with its token. */
-  private Response getAuthority(Call call) {
+  private Response getAuthority(RestCall call) {
     return Response.ok(
         new AuthorityJson(
             Pem.of(authorities(call)),
             certificates.kafka(),
-            backups.recovery().map(RecoveryFile::keys)));
+            backups.recovery().map(PublicRecoveryKeyFile::keys)));
   }
 
   /**
    * Creates a token that lets one machine join the region, within an hour. Only for administrators.
    */
-  private CompletionStage<Response> createJoinToken(Call call) {
+  private CompletionStage<Response> createJoinToken(RestCall call) {
     call.requireAdministrator();
     NewJoinToken body = call.body(NewJoinToken.class);
     RegionId region = call.id("region", RegionId::new);
@@ -244,10 +246,11 @@ public record JoinResource(
     Optional<String> imagesOf =
         body.imagesOf().isPresent()
             ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
-            : call.read(state -> new JoinedKeys(state, region).defaultAccount(call.account()))
+            : call.read(
+                    state -> new JoinedMachineKeys(state, region).defaultAccount(call.account()))
                 .map(AccountId::value);
-    imagesOf.ifPresent(name -> call.audit().names("accountId", name));
-    body.keyRing().ifPresent(ring -> backups.joiningKeys().put(token, ring));
+    imagesOf.ifPresent(name -> call.audit().addIds("accountId", name));
+    body.keyRing().ifPresent(ring -> backups.joinKeyRings().put(token, ring));
     return call.send(
         new JoinTokenCommand.CreateJoinToken(
             region.value(),
@@ -267,13 +270,13 @@ public record JoinResource(
                     imagesOf.map(AccountId::new))));
   }
 
-  private static JoinTokens.Token stored(Call call, RegionId region, JoinToken token) {
+  private static JoinTokens.Token stored(RestCall call, RegionId region, JoinToken token) {
     return call.read(state -> state.find(JoinTokens.class, JoinTokens.KIND + region))
         .flatMap(all -> all.find(token.id()))
         .orElseThrow(JoinRules::unknown);
   }
 
-  private List<X509Certificate> authorities(Call call) {
+  private List<X509Certificate> authorities(RestCall call) {
     try {
       return certificates.requireAuthority().at(call.now()).authorities();
     } catch (IOException e) {

@@ -6,8 +6,8 @@ import io.sealift.coordinator.command.Command.ChangeKey;
 import io.sealift.coordinator.command.Command.CreateKey;
 import io.sealift.coordinator.command.Command.DescribeKey;
 import io.sealift.coordinator.command.Command.SetKeyRotation;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
@@ -52,7 +52,7 @@ public record KeysResource(CatalogReader catalog) {
   }
 
   /** Returns the account's keys and the regions' own keys. */
-  private Response listKeys(Call call) {
+  private Response listKeys(RestCall call) {
     Optional<RegionId> region = call.query(KeyQuery.class).region();
     return Response.ok(
         new KeysJson(
@@ -61,17 +61,17 @@ public record KeysResource(CatalogReader catalog) {
                 .toList()));
   }
 
-  private Response getKey(Call call) {
+  private Response getKey(RestCall call) {
     return key(call, call.id(ID, KeyId::new));
   }
 
-  private Response key(Call call, KeyId id) {
+  private Response key(RestCall call, KeyId id) {
     return call.read(state -> catalog.key(state, call.account(), id))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  private CompletionStage<Response> createKey(Call call) {
+  private CompletionStage<Response> createKey(RestCall call) {
     NewKey body = call.body(NewKey.class);
     return send(
         call,
@@ -79,7 +79,7 @@ public record KeysResource(CatalogReader catalog) {
   }
 
   /** Gives a name to a key that has none, as after a rebuild. */
-  private CompletionStage<Response> nameKey(Call call) {
+  private CompletionStage<Response> nameKey(RestCall call) {
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);
     Optional<CatalogCommand.PutAlias> command =
@@ -90,12 +90,12 @@ public record KeysResource(CatalogReader catalog) {
     return call.send(command.get(), alias -> key(call, id));
   }
 
-  private CompletionStage<Response> describeKey(Call call) {
+  private CompletionStage<Response> describeKey(RestCall call) {
     String description = call.body(KeyDescription.class).description();
     return send(call, new DescribeKey(id(call), description));
   }
 
-  private CompletionStage<Response> setKeyRotation(Call call) {
+  private CompletionStage<Response> setKeyRotation(RestCall call) {
     Optional<Long> seconds = call.body(KeyRotation.class).rotationSeconds();
     return send(call, new SetKeyRotation(id(call), seconds));
   }
@@ -107,20 +107,20 @@ public record KeysResource(CatalogReader catalog) {
     };
   }
 
-  private CompletionStage<Response> scheduleKeyDeletion(Call call) {
+  private CompletionStage<Response> scheduleKeyDeletion(RestCall call) {
     Optional<Integer> days = Optional.of(call.body(KeyDeletion.class).days());
     return send(call, new ChangeKey(id(call), KeyAction.SCHEDULE_DELETION, days));
   }
 
-  private static String id(Call call) {
+  private static String id(RestCall call) {
     return call.id(ID, KeyId::new).value();
   }
 
-  private CompletionStage<Response> send(Call call, Command command) {
+  private CompletionStage<Response> send(RestCall call, Command command) {
     return call.send(command, operation -> accepted(call, operation));
   }
 
-  private Response accepted(Call call, String operation) {
+  private Response accepted(RestCall call, String operation) {
     CopyJobId id = new CopyJobId(operation);
     Optional<KeyId> keyId =
         call.read(state -> catalog.operation(state, call.account(), id, call.now()))

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.SiteApi;
@@ -27,12 +27,12 @@ public record MetaResource(Supplier<Optional<String>> whyNotReady) {
   }
 
   /** Answers as soon as the coordinator runs. */
-  private Response live(Call call) {
+  private Response live(RestCall call) {
     return Response.ok(new StatusJson("live"));
   }
 
   /** Answers 503 with the reason while the coordinator cannot take requests. */
-  private Response ready(Call call) {
+  private Response ready(RestCall call) {
     whyNotReady
         .get()
         .ifPresent(
@@ -42,7 +42,7 @@ public record MetaResource(Supplier<Optional<String>> whyNotReady) {
     return Response.ok(new StatusJson("ready"));
   }
 
-  private Response openapi(Call call) {
+  private Response openapi(RestCall call) {
     return Response.text("application/json", DOCUMENT);
   }
 }

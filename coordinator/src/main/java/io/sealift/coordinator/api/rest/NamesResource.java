@@ -2,33 +2,33 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.Permissions;
-import io.sealift.coordinator.command.CatalogCommand.Retention;
+import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.NameCommand;
 import io.sealift.coordinator.command.NameCommand.VersionAction;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
 import io.sealift.coordinator.query.NameQuery;
 import io.sealift.coordinator.query.NameReader;
-import io.sealift.coordinator.query.ScopedNames;
+import io.sealift.coordinator.query.NameScopeFilter;
 import io.sealift.coordinator.rules.AccountResources;
-import io.sealift.coordinator.rules.DueReleases;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.KeptVersions;
+import io.sealift.coordinator.rules.ReleasableVersions;
+import io.sealift.coordinator.rules.ReplicationRetryRules;
 import io.sealift.coordinator.rules.ReplicationRules;
-import io.sealift.coordinator.rules.RuleRetry;
+import io.sealift.coordinator.rules.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.ImageJson;
@@ -81,10 +81,10 @@ public record NamesResource(NameReader names) {
   }
 
   /** Returns each name with its rule, its versions, and their states in all regions. */
-  private Response listNames(Call call) {
+  private Response listNames(RestCall call) {
     NameQuery query = call.query(NameQuery.class);
-    call.requireSightOfList(query.allAccounts());
-    ListPage.Part<NameJson> found =
+    call.requireListAccess(query.allAccounts());
+    ListPage.Slice<NameJson> found =
         call.read(
             state ->
                 names.names(state, call.account(), call.identity().scope(), query, call.now()));
@@ -99,7 +99,7 @@ public record NamesResource(NameReader names) {
   }
 
   /** Sets or changes the replication rule of a name. */
-  private CompletionStage<Response> replicateName(Call call) {
+  private CompletionStage<Response> replicateName(RestCall call) {
     RuleChange body = call.body(RuleChange.class);
 
     audit(call, body.name(), NamesResource::newest);
@@ -129,7 +129,7 @@ public record NamesResource(NameReader names) {
                       plan(
                           call,
                           state,
-                          NameRecord.of(state, new NameId(call.account(), name)),
+                          NameRecord.of(state, new ImageNameId(call.account(), name)),
                           before));
           return Response.ok(planned);
         });
@@ -140,8 +140,8 @@ public record NamesResource(NameReader names) {
    * versions, because a stored rule may already have released or deleted some.
    */
   private ReplicationPlan plan(
-      Call call, ClusterState state, NameRecord wanted, List<Version> before) {
-    NamedVersions named = new NamedVersions(state, wanted.id());
+      RestCall call, ClusterState state, NameRecord wanted, List<Version> before) {
+    ImageVersions named = new ImageVersions(state, wanted.id());
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
@@ -150,11 +150,11 @@ public record NamesResource(NameReader names) {
         .rule()
         .ifPresent(
             rule -> {
-              DueReleases next = new DueReleases(named, rule);
+              ReleasableVersions next = new ReleasableVersions(named, rule);
               List<Version> due = next.isAutomatic() ? next.complete() : List.of();
               due.forEach(version -> releases.add(version.number()));
-              KeptVersions kept =
-                  KeptVersions.of(
+              RetainedVersions kept =
+                  RetainedVersions.of(
                       named, rule, version -> named.isReleased(version) || due.contains(version));
               for (VersionId version : kept.wanted()) {
                 kept.regions(version).stream()
@@ -163,9 +163,10 @@ public record NamesResource(NameReader names) {
                             named
                                 .in(version, region)
                                 .filter(
-                                    image -> image.isFinished() && !NamedVersions.isVacant(image))
+                                    image ->
+                                        image.isFinished() && !ImageVersions.isFailedOrLost(image))
                                 .isEmpty())
-                    .filter(region -> !RuleRetry.isAwaited(state, version, region))
+                    .filter(region -> !ReplicationRetryRules.isAwaited(state, version, region))
                     .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
               }
               for (VersionId version : named.newestFirst().map(Version::id).toList()) {
@@ -199,7 +200,7 @@ public record NamesResource(NameReader names) {
   }
 
   /** Removes the replication rule of a name. All images stay, and waiting versions are released. */
-  private CompletionStage<Response> stopReplication(Call call) {
+  private CompletionStage<Response> stopReplication(RestCall call) {
     String name = call.body(NameChoice.class).name();
     audit(call, name, NamesResource::newest);
     return call.send(
@@ -210,7 +211,7 @@ public record NamesResource(NameReader names) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
       if (body.force().orElse(false)) {
-        call.audit().sets("force", "on");
+        call.audit().addValue("force", "on");
       }
       audit(call, body.image(), NamesResource::named);
       return call.send(
@@ -228,7 +229,7 @@ public record NamesResource(NameReader names) {
    * Adds a publisher's signature to a version. A rule that waits for it then copies and releases
    * the version.
    */
-  private CompletionStage<Response> signVersion(Call call) {
+  private CompletionStage<Response> signVersion(RestCall call) {
     VersionSignature body = call.body(VersionSignature.class);
     audit(call, body.image(), NamesResource::named);
     var unused = call.read(state -> reference(state, call, body.image()));
@@ -236,16 +237,16 @@ public record NamesResource(NameReader names) {
         new NameCommand.SignVersion(body.image(), body.signature()), name -> Response.empty());
   }
 
-  private NameJson named(Call call, String name) {
+  private NameJson named(RestCall call, String name) {
     return call.read(
         state -> {
-          NamedVersions named = new NamedVersions(state, new NameId(call.account(), name));
+          ImageVersions named = new ImageVersions(state, new ImageNameId(call.account(), name));
           return names.json(named, named.rule(), Integer.MAX_VALUE, call.now());
         });
   }
 
   /** Tells the audit log which versions and images a reference means. */
-  static void audit(Call call, String text, Function<ImageReference, Stream<Version>> chosen) {
+  static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
     call.services()
         .view()
@@ -263,7 +264,7 @@ public record NamesResource(NameReader names) {
                         .toList());
               }
             });
-    call.audit().concerns(images);
+    call.audit().setVersions(images);
   }
 
   /**
@@ -286,7 +287,7 @@ public record NamesResource(NameReader names) {
   }
 
   /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
-  private CompletionStage<Response> deleteVersions(Call call) {
+  private CompletionStage<Response> deleteVersions(RestCall call) {
     VersionDeletion body = call.body(VersionDeletion.class);
     audit(call, body.image(), NamesResource::all);
     return call.send(
@@ -294,33 +295,33 @@ public record NamesResource(NameReader names) {
             body.image(),
             body.region(),
             body.allVersions().orElse(false),
-            body.keepSnapshots().orElse(false) ? Retention.KEEP : Retention.DELETE,
+            body.keepSnapshots().orElse(false) ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
             body.force()),
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
   }
 
   /** Notes the version that a host's template has, or why its last pass has failed. */
-  private CompletionStage<Response> reportHost(Call call) {
+  private CompletionStage<Response> reportHost(RestCall call) {
     FollowApi.HostReport body = call.body(FollowApi.HostReport.class);
     requireScope(call, body.image(), body.region());
     return call.send(new NameCommand.ReportHost(body), name -> Response.empty());
   }
 
   /** Forgets a host until its next report. */
-  private CompletionStage<Response> removeHost(Call call) {
+  private CompletionStage<Response> removeHost(RestCall call) {
     FollowApi.HostRemoval body = call.body(FollowApi.HostRemoval.class);
     requireScope(call, body.image(), body.region());
     return call.send(new NameCommand.RemoveHost(body), name -> Response.empty());
   }
 
-  private static void requireScope(Call call, String image, RegionId region) {
-    call.audit().names("region", region.value());
+  private static void requireScope(RestCall call, String image, RegionId region) {
+    call.audit().addIds("region", region.value());
     Permissions.requireRegion(call.identity(), region.value());
     var unused = call.read(state -> reference(state, call, image));
   }
 
   /** Returns the image that a name means. */
-  private Response lookUpImage(Call call) {
+  private Response lookUpImage(RestCall call) {
     ImageLookup query = call.query(ImageLookup.class);
     String text =
         query.image().orElseThrow(() -> RefusedException.invalid("image", "must be given"));
@@ -335,24 +336,24 @@ public record NamesResource(NameReader names) {
     return Response.ok(found);
   }
 
-  private static ImageReference reference(ClusterState state, Call call, String text) {
+  private static ImageReference reference(ClusterState state, RestCall call, String text) {
     Identity caller = call.identity();
     return ImageReference.find(state, call.account(), text)
         .filter(
             found ->
                 caller
                         .scope()
-                        .map(scope -> new ScopedNames(scope).shows(found.named()))
+                        .map(scope -> new NameScopeFilter(scope).shows(found.named()))
                         .orElse(true)
                     && found.image().map(caller::covers).orElse(true))
         .orElseThrow(() -> AccountResources.noImage(text));
   }
 
   private ImageFound found(
-      Call call, ImageReference reference, Identity caller, Optional<RegionId> region) {
+      RestCall call, ImageReference reference, Identity caller, Optional<RegionId> region) {
     Instant now = call.now();
     CatalogReader catalog = names.catalog();
-    NamedVersions named = reference.named();
+    ImageVersions named = reference.named();
     Function<Image, ImageJson> shown =
         image -> catalog.image(named.state(), named.viewer(), image.imageId(), now).orElseThrow();
     Image image =

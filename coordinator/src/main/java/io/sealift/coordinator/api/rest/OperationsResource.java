@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.Archive;
 import io.sealift.coordinator.query.CatalogReader;
@@ -36,17 +36,17 @@ public record OperationsResource(CatalogReader catalog, Archive archive) {
   }
 
   /** Returns the account's running operations, the newest first. */
-  private Response listOperations(Call call) {
+  private Response listOperations(RestCall call) {
     OperationQuery query = call.query(OperationQuery.class);
     Optional<AccountId> owner =
         query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
-    call.requireSightOfList(query.allAccounts());
-    ListPage.Part<OperationJson> found =
+    call.requireListAccess(query.allAccounts());
+    ListPage.Slice<OperationJson> found =
         call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));
     return Response.ok(new OperationsJson(found.shown(), found.total()));
   }
 
-  private Response getOperation(Call call) {
+  private Response getOperation(RestCall call) {
     return Response.ok(operation(call, call.account(), call.id(ID, CopyJobId::new)));
   }
 
@@ -54,7 +54,7 @@ public record OperationsResource(CatalogReader catalog, Archive archive) {
    * Cancels a verification, or a rebuild that has changed nothing yet. An administrator can cancel
    * those of all accounts.
    */
-  private CompletionStage<Response> cancelOperation(Call call) {
+  private CompletionStage<Response> cancelOperation(RestCall call) {
     CopyJobId id = call.id(ID, CopyJobId::new);
     call.requireNoBody();
     return call.send(
@@ -62,16 +62,16 @@ public record OperationsResource(CatalogReader catalog, Archive archive) {
         subject -> Response.ok(operation(call, call.account(), id)));
   }
 
-  private OperationJson operation(Call call, AccountId account, CopyJobId id) {
+  private OperationJson operation(RestCall call, AccountId account, CopyJobId id) {
     return call.read(state -> catalog.operation(state, account, id, call.now()))
         .or(() -> archived(call, account, id))
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }
 
-  private Optional<OperationJson> archived(Call call, AccountId account, CopyJobId id) {
+  private Optional<OperationJson> archived(RestCall call, AccountId account, CopyJobId id) {
     return archive
         .find(Operation.KIND, account, id)
-        .flatMap(work -> catalog.operation(work.shown(), account, id, call.now()));
+        .flatMap(work -> catalog.operation(work.asState(), account, id, call.now()));
   }
 
   static Response accepted(String operationId) {

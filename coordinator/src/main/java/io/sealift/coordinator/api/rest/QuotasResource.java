@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.Command;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -29,13 +29,13 @@ public final class QuotasResource {
   }
 
   /** Returns stored bytes and quotas, for each account and region with data or a quota. */
-  private Response listUsage(Call call) {
+  private Response listUsage(RestCall call) {
     UsageQuery query = call.query(UsageQuery.class);
     Optional<AccountId> account =
         query
             .account()
             .or(() -> call.isAdministrator() ? Optional.empty() : Optional.of(call.account()));
-    call.requireSightOf(account);
+    call.requireAccessTo(account);
     return Response.ok(
         new UsageListJson(
             call.read(state -> state.usage().all()).stream()
@@ -47,10 +47,10 @@ public final class QuotasResource {
   /**
    * Limits the bytes that an account stores in a region. A quota below the usage deletes no image.
    */
-  private CompletionStage<Response> setQuota(Call call) {
+  private CompletionStage<Response> setQuota(RestCall call) {
     call.requireAdministrator();
     long bytes = call.body(QuotaRequest.class).quotaBytes();
-    call.audit().sets("quota", bytes);
+    call.audit().addValue("quota", bytes);
     AccountId account = call.id("accountId", AccountId::new);
     RegionId region = call.id("region", RegionId::new);
     return call.send(
@@ -58,12 +58,12 @@ public final class QuotasResource {
         subject -> Response.ok(usage(call, account, region)));
   }
 
-  private StorageUsage usage(Call call, AccountId account, RegionId region) {
+  private StorageUsage usage(RestCall call, AccountId account, RegionId region) {
     return call.read(state -> state.usage().of(account, region));
   }
 
   /** Removes a quota, if there is one. */
-  private CompletionStage<Response> removeQuota(Call call) {
+  private CompletionStage<Response> removeQuota(RestCall call) {
     call.requireAdministrator();
     return call.send(
         new Command.SetQuota(

@@ -3,8 +3,8 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Command.AcceptStore;
 import io.sealift.coordinator.command.Command.RebuildRegion;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.RestoreReader;
 import io.sealift.coordinator.state.Operation.Effect;
@@ -37,7 +37,7 @@ public final class RecoveryResource {
   }
 
   /** Accepts the new store that the region's agents found in place of the lost one. */
-  private CompletionStage<Response> acceptStore(Call call) {
+  private CompletionStage<Response> acceptStore(RestCall call) {
     call.requireAdministrator();
     call.requireNoBody();
     return call.send(
@@ -45,7 +45,7 @@ public final class RecoveryResource {
   }
 
   /** Rebuilds the catalogue from the region's store and key ring. */
-  private CompletionStage<Response> rebuildRegion(Call call) {
+  private CompletionStage<Response> rebuildRegion(RestCall call) {
     call.requireAdministrator();
     Rebuild body = call.body(Rebuild.class);
     List<String> adopt = body.adopt().orElse(List.of()).stream().distinct().toList();
@@ -55,7 +55,7 @@ public final class RecoveryResource {
           "must be \"all\", or at most %d ids of entries from the report of a rebuild; they begin with e-"
               .formatted(MAX_ADOPTED));
     }
-    adopt.forEach(entry -> call.audit().sets("adopt", entry));
+    adopt.forEach(entry -> call.audit().addValue("adopt", entry));
     return call.send(
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
@@ -65,7 +65,7 @@ public final class RecoveryResource {
   }
 
   /** Gives up the region's missing key ring, or the keys that its outdated ring lacks. */
-  private CompletionStage<Response> acceptKeyRing(Call call) {
+  private CompletionStage<Response> acceptKeyRing(RestCall call) {
     call.requireAdministrator();
     AcceptKeyRing body = call.body(AcceptKeyRing.class);
     return call.send(
@@ -75,13 +75,13 @@ public final class RecoveryResource {
   }
 
   /** Shows which regions are compared, and which access keys and shares are suspended. */
-  private Response getRestore(Call call) {
+  private Response getRestore(RestCall call) {
     call.requireAdministrator();
     return Response.ok(call.read(state -> new RestoreReader(state).read()));
   }
 
   /** Lets the suspended access keys and shares work again. */
-  private CompletionStage<Response> confirmRestore(Call call) {
+  private CompletionStage<Response> confirmRestore(RestCall call) {
     call.requireAdministrator();
     Confirmation body = call.body(Confirmation.class);
     return call.send(

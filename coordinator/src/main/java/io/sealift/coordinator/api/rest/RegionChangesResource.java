@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.access.KafkaAccess;
 import io.sealift.coordinator.command.RegionCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
@@ -34,7 +34,7 @@ public record RegionChangesResource(KafkaAccess topics) {
   }
 
   /** Adds a region with its topics and access rules. An existing region is no error. */
-  private CompletionStage<Response> addRegion(Call call) {
+  private CompletionStage<Response> addRegion(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.body(NewRegion.class).region();
     RegionRules.requireFreeName(id);
@@ -55,7 +55,7 @@ public record RegionChangesResource(KafkaAccess topics) {
    * Gives up the certificates, the store and the key ring of a region without a running agent, so
    * that a new machine can join. The region keeps its settings and rules.
    */
-  private CompletionStage<Response> replaceMachine(Call call) {
+  private CompletionStage<Response> replaceMachine(RestCall call) {
     RegionId region = known(call).region();
     Replacement body = call.body(Replacement.class);
     if (topics.lowestGeneration() <= 1) {
@@ -73,27 +73,27 @@ public record RegionChangesResource(KafkaAccess topics) {
   }
 
   /** Changes the settings of all named regions, or of none. */
-  private CompletionStage<Response> changeRegions(Call call) {
+  private CompletionStage<Response> changeRegions(RestCall call) {
     call.requireAdministrator();
     RegionsChange body = call.body(RegionsChange.class);
-    body.regions().forEach(region -> call.audit().names("region", region));
-    body.change().via().ifPresent(hub -> call.audit().sets("via", hub));
+    body.regions().forEach(region -> call.audit().addIds("region", region));
+    body.change().via().ifPresent(hub -> call.audit().addValue("via", hub));
     body.change()
         .maxOfflineSeconds()
-        .ifPresent(limit -> call.audit().sets("maxOfflineSeconds", limit.toString()));
+        .ifPresent(limit -> call.audit().addValue("maxOfflineSeconds", limit.toString()));
     return call.send(
         new RegionCommand.SetRegions(body.regions(), body.change()), names -> Response.empty());
   }
 
   /** Lists what the removal of the region would cost. */
-  private Response getRegionRemoval(Call call) {
+  private Response getRegionRemoval(RestCall call) {
     RegionId region = known(call).region();
-    call.requireSightOf(Optional.empty());
-    return Response.ok(call.read(state -> new RegionRemoval(state, region).of()));
+    call.requireAccessTo(Optional.empty());
+    return Response.ok(call.read(state -> new RegionRemoval(state, region).impact()));
   }
 
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */
-  private CompletionStage<Response> removeRegion(Call call) {
+  private CompletionStage<Response> removeRegion(RestCall call) {
     Region region = known(call);
     boolean force = call.query(RemovalQuery.class).force().orElse(false);
     CompletionStage<Region> removed =
@@ -107,7 +107,7 @@ public record RegionChangesResource(KafkaAccess topics) {
         .thenApply(remaining -> Response.ok(new RemovedRegion(region.region(), remaining)));
   }
 
-  private Region known(Call call) {
+  private Region known(RestCall call) {
     call.requireAdministrator();
     RegionId id = call.id("region", RegionId::new);
     return call.read(state -> Region.of(state, id))

@@ -1,9 +1,9 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.progress.KnownDiagnoses;
+import io.sealift.coordinator.progress.SiteDiagnosisStore;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.DiagnosisApi;
 import io.sealift.protocol.api.RefusedException;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  * The checks and the recent log of a site. Only for administrators, because a log names the images
  * of all accounts.
  */
-public record RegionLogsResource(KnownDiagnoses diagnoses) {
+public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
   public void addTo(Routes routes) {
     routes
         .get(DiagnosisApi.GET_REGION_LOGS, this::getRegionLogs)
@@ -22,7 +22,7 @@ public record RegionLogsResource(KnownDiagnoses diagnoses) {
   }
 
   /** Shows the last checks and log that each agent of the region has sent, and why it was away. */
-  private Response getRegionLogs(Call call) {
+  private Response getRegionLogs(RestCall call) {
     return Response.ok(diagnoses.of(region(call), call.now()));
   }
 
@@ -30,14 +30,14 @@ public record RegionLogsResource(KnownDiagnoses diagnoses) {
    * Asks the region's agents for new checks and their log. They have answered when {@code waiting}
    * is false.
    */
-  private CompletionStage<Response> requestRegionLogs(Call call) {
+  private CompletionStage<Response> requestRegionLogs(RestCall call) {
     RegionId region = region(call);
     call.requireNoBody();
     diagnoses.request(region, call.now());
     return CompletableFuture.completedFuture(Response.empty());
   }
 
-  private static RegionId region(Call call) {
+  private static RegionId region(RestCall call) {
     call.requireAdministrator();
     RegionId region = call.id("region", RegionId::new);
     if (!call.read(state -> state.regions().contains(region))) {

@@ -1,12 +1,12 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.account.Identity;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
-import io.sealift.coordinator.problem.ProblemList;
+import io.sealift.coordinator.problem.ProblemMonitor;
+import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.query.RegionReader;
-import io.sealift.coordinator.query.RegionViews;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * @param signingKeys as in {@link SitesJson}
  */
 public record RegionsResource(
-    RegionReader regions, int maxTargets, ProblemList problems, List<String> signingKeys) {
+    RegionReader regions, int maxTargets, ProblemMonitor problems, List<String> signingKeys) {
 
   public void addTo(Routes routes) {
     routes
@@ -45,7 +45,7 @@ public record RegionsResource(
         .getLater(RegionApi.LIST_SITES, this::listSites);
   }
 
-  private Response listRegions(Call call) {
+  private Response listRegions(RestCall call) {
     Instant now = call.now();
     Predicate<AccountId> counted = counted(call.identity());
 
@@ -68,17 +68,18 @@ public record RegionsResource(
   }
 
   /** Lists which region reaches which. */
-  private Response listLinks(Call call) {
+  private Response listLinks(RestCall call) {
     return Response.ok(
-        new LinksJson(call.read(state -> RegionViews.links(state, regions.agents(), call.now()))));
+        new LinksJson(
+            call.read(state -> RegionJsonMapper.links(state, regions.agents(), call.now()))));
   }
 
-  private Response listAgents(Call call) {
+  private Response listAgents(RestCall call) {
     return Response.ok(new AgentsJson(regions.agents(call.now())));
   }
 
   /** Lists the current problems that the caller may see. */
-  private Response listProblems(Call call) {
+  private Response listProblems(RestCall call) {
     return Response.ok(new ProblemsJson(problems.seenBy(call.identity())));
   }
 
@@ -87,13 +88,13 @@ public record RegionsResource(
    * 3 seconds until all running agents have applied the changes so far. So call it after a release
    * or a withdrawal, to learn which sites are behind.
    */
-  private CompletionStage<Response> listSites(Call call) {
+  private CompletionStage<Response> listSites(RestCall call) {
     Set<RegionId> covered = new TreeSet<>(call.read(ClusterState::regions));
     covered.removeIf(region -> !call.identity().covers(region));
     return regions
         .agents()
         .views()
-        .applied(covered)
+        .whenApplied(covered)
         .thenApply(
             done ->
                 Response.ok(

@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.AccountCommand.CreateGroup;
 import io.sealift.coordinator.command.AccountCommand.DeleteGroup;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.state.ResourceGroup;
 import io.sealift.model.IdSource;
@@ -25,7 +25,7 @@ public record ResourceGroupsResource(IdSource ids) {
         .delete(AccountApi.DELETE_RESOURCE_GROUP, this::deleteResourceGroup);
   }
 
-  private Response listResourceGroups(Call call) {
+  private Response listResourceGroups(RestCall call) {
     List<ResourceGroupJson> groups =
         call.read(
             state ->
@@ -38,7 +38,7 @@ public record ResourceGroupsResource(IdSource ids) {
     return Response.ok(new ResourceGroupsJson(groups));
   }
 
-  private CompletionStage<Response> createResourceGroup(Call call) {
+  private CompletionStage<Response> createResourceGroup(RestCall call) {
     NewResourceGroup body = call.body(NewResourceGroup.class);
     String id = body.resourceGroupId().orElseGet(() -> "rg-" + ids.next());
     return call.send(
@@ -46,7 +46,7 @@ public record ResourceGroupsResource(IdSource ids) {
   }
 
   /** Deletes an empty resource group. */
-  private CompletionStage<Response> deleteResourceGroup(Call call) {
+  private CompletionStage<Response> deleteResourceGroup(RestCall call) {
     return call.send(
         new DeleteGroup(call.id("resourceGroupId", text -> text)), group -> Response.empty());
   }

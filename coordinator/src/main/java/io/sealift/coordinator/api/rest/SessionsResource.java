@@ -6,8 +6,8 @@ import io.sealift.coordinator.account.Authenticator;
 import io.sealift.coordinator.account.Identity;
 import io.sealift.coordinator.account.SessionAuthenticator;
 import io.sealift.coordinator.account.TokenAuthenticator;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.http.SessionCookie;
 import io.sealift.coordinator.state.AccessScope;
@@ -17,8 +17,8 @@ import io.sealift.protocol.api.AccountApi.NewToken;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.AccountApi.SignInLinkJson;
 import io.sealift.protocol.api.AccountApi.TokenJson;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.BearerToken;
 import io.sealift.security.signature.SessionToken;
@@ -49,7 +49,7 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   }
 
   /** Creates a link that signs one browser in, within two minutes. The request must be signed. */
-  private CompletionStage<Response> createSignInLink(Call call) {
+  private CompletionStage<Response> createSignInLink(RestCall call) {
     call.requireNoBody();
     SignInLink link = authenticator.sessions().link(call.identity(), ids.next(), call.now());
     return completedFuture(
@@ -57,7 +57,7 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   }
 
   /** Signs a browser in with an access key or a link. The response sets the session cookie. */
-  private CompletionStage<Response> createSession(Call call) {
+  private CompletionStage<Response> createSession(RestCall call) {
     SessionToken token =
         call.session().orElseThrow(() -> new IllegalStateException("nobody has signed in"));
     return completedFuture(
@@ -67,15 +67,15 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
             Map.of(SET_COOKIE, cookie.set(token, call.now()))));
   }
 
-  private Response getSession(Call call) {
+  private Response getSession(RestCall call) {
     return Response.ok(json(call, Optional.empty()));
   }
 
-  static SessionJson json(Call call, Optional<String> pageSecret) {
+  static SessionJson json(RestCall call, Optional<String> pageSecret) {
     Identity identity = call.identity();
     return new SessionJson(
         identity.account(),
-        Open.of(identity.role()),
+        OpenEnum.of(identity.role()),
         identity.scope().map(AccessScope::json),
         identity.expiresAt(),
         call.session().map(token -> token.begun().plus(SessionAuthenticator.LONGEST)),
@@ -83,12 +83,13 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   }
 
   /** Ends the session at all coordinators. */
-  private CompletionStage<Response> endSession(Call call) {
+  private CompletionStage<Response> endSession(RestCall call) {
     SessionToken token =
         call.session()
             .orElseThrow(
                 () ->
-                    new RefusedException(Reason.NOT_FOUND, "cookie", "the request has no session"));
+                    new RefusedException(
+                        RefusalReason.NOT_FOUND, "cookie", "the request has no session"));
     return authenticator
         .sessions()
         .end(token, call.now())
@@ -96,7 +97,7 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   }
 
   /** Creates a bearer token for the access key that signs this request. */
-  private CompletionStage<Response> createToken(Call call) {
+  private CompletionStage<Response> createToken(RestCall call) {
     long seconds = call.body(NewToken.class).validitySeconds().orElse(DEFAULT_SECONDS);
     long most = TokenAuthenticator.MOST_VALIDITY.toSeconds();
     if (seconds < LEAST_SECONDS || seconds > most) {
@@ -108,11 +109,11 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
     BearerToken token =
         authenticator
             .tokens()
-            .make(call.identity(), expires)
+            .create(call.identity(), expires)
             .orElseThrow(
                 () ->
                     new RefusedException(
-                        Reason.NOT_PERMITTED,
+                        RefusalReason.NOT_PERMITTED,
                         "authorization",
                         "tokens can be created only with an access key"));
     return completedFuture(Response.ok(new TokenJson(token.text(), expires)));

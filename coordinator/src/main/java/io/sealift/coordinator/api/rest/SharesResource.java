@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.NameCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.ImageRules;
@@ -31,7 +31,7 @@ public final class SharesResource {
   }
 
   /** Shares an image with accounts, or stops sharing it. */
-  private CompletionStage<Response> shareImage(Call call) {
+  private CompletionStage<Response> shareImage(RestCall call) {
     ImageId id = call.id("imageId", ImageId::new);
     ImageShares body = call.body(ImageShares.class);
     NameCommand.ChangeShares change =
@@ -49,7 +49,7 @@ public final class SharesResource {
    * Shares a name or a version with its later images. Removing an account also ends its narrower
    * shares.
    */
-  private CompletionStage<Response> changeShares(Call call) {
+  private CompletionStage<Response> changeShares(RestCall call) {
     ShareChange body = call.body(ShareChange.class);
     audit(call, body.image());
     return call.send(
@@ -58,14 +58,14 @@ public final class SharesResource {
   }
 
   /** Ends a share that you have received. */
-  private CompletionStage<Response> dropShare(Call call) {
+  private CompletionStage<Response> dropShare(RestCall call) {
     ShareDrop body = call.body(ShareDrop.class);
     audit(call, body.image());
     return call.send(
         new NameCommand.DropShare(body.image()), image -> Response.ok(new SharesChanged(image)));
   }
 
-  private void audit(Call call, String text) {
+  private void audit(RestCall call, String text) {
     // Only a name must be resolved. The audit log records an id by itself.
     NamesResource.audit(
         call,
@@ -78,7 +78,7 @@ public final class SharesResource {
                     .map(id -> Stream.of(reference.version()))
                     .orElseGet(
                         () -> {
-                          call.audit().sets("version", "all");
+                          call.audit().addValue("version", "all");
                           return reference.named().newestFirst();
                         }));
   }

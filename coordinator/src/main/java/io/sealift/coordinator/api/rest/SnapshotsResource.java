@@ -2,8 +2,8 @@ package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.CatalogCommand.DeleteSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.ModifySnapshot;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ListPage;
@@ -31,14 +31,14 @@ public record SnapshotsResource(CatalogReader catalog) {
   }
 
   /** Returns the account's snapshots. The newest is first. */
-  private Response listSnapshots(Call call) {
+  private Response listSnapshots(RestCall call) {
     SnapshotQuery query = call.query(SnapshotQuery.class);
-    ListPage.Part<SnapshotJson> found =
+    ListPage.Slice<SnapshotJson> found =
         call.read(state -> catalog.snapshots(state, call.account(), query));
     return Response.ok(new SnapshotsJson(found.shown(), found.total()));
   }
 
-  private Response getSnapshot(Call call) {
+  private Response getSnapshot(RestCall call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return call.read(state -> catalog.snapshot(state, call.account(), id))
         .map(Response::ok)
@@ -46,13 +46,13 @@ public record SnapshotsResource(CatalogReader catalog) {
   }
 
   /** Deletes a snapshot that no image uses. For a lost snapshot, only the record is deleted. */
-  private CompletionStage<Response> deleteSnapshot(Call call) {
+  private CompletionStage<Response> deleteSnapshot(RestCall call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return call.send(new DeleteSnapshot(id.value()), subject -> Response.empty());
   }
 
   /** Notes how long to keep a snapshot. Nothing is deleted. */
-  private CompletionStage<Response> retainSnapshot(Call call) {
+  private CompletionStage<Response> retainSnapshot(RestCall call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return call.send(
         new ModifySnapshot(

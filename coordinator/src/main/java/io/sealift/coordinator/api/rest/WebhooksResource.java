@@ -1,8 +1,8 @@
 package io.sealift.coordinator.api.rest;
 
 import io.sealift.coordinator.command.AccountCommand;
-import io.sealift.coordinator.http.Call;
 import io.sealift.coordinator.http.Response;
+import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.problem.WebhookClient;
 import io.sealift.coordinator.state.Webhook;
@@ -25,24 +25,24 @@ public record WebhooksResource(WebhookClient client) {
         .delete(AccountApi.REMOVE_WEBHOOK, this::removeWebhook);
   }
 
-  private Response listWebhooks(Call call) {
+  private Response listWebhooks(RestCall call) {
     call.requireAdministrator();
     var all = call.read(Webhook::all).stream().map(WebhooksResource::json).toList();
     return Response.ok(new AccountApi.WebhooksJson(all));
   }
 
-  private CompletionStage<Response> addWebhook(Call call) {
+  private CompletionStage<Response> addWebhook(RestCall call) {
     call.requireAdministrator();
     if (call.read(Webhook::all).size() >= MOST) {
       throw RefusedException.forbidden("url", "there are %d already; remove one".formatted(MOST));
     }
     Webhook hook = client.create(call.body(AccountApi.NewWebhook.class).url());
-    call.audit().sets("origin", hook.origin());
+    call.audit().addValue("origin", hook.origin());
     return call.send(new AccountCommand.AddWebhook(hook), id -> Response.ok(json(hook)));
   }
 
   /** Sends a test message. */
-  private CompletionStage<Response> testWebhook(Call call) {
+  private CompletionStage<Response> testWebhook(RestCall call) {
     call.requireAdministrator();
     Webhook hook = call.read(state -> Webhook.require(state, call.id("webhookId", id -> id)));
     var test =
@@ -57,7 +57,7 @@ public record WebhooksResource(WebhookClient client) {
     return Response.empty();
   }
 
-  private CompletionStage<Response> removeWebhook(Call call) {
+  private CompletionStage<Response> removeWebhook(RestCall call) {
     call.requireAdministrator();
     var removal = new AccountCommand.RemoveWebhook(call.id("webhookId", id -> id));
     return call.send(removal, id -> Response.empty());

@@ -1,6 +1,6 @@
 package io.sealift.coordinator.decision.batch;
 
-import io.sealift.coordinator.state.index.Timed;
+import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AgentName;
 import io.sealift.model.RegionId;
@@ -35,14 +35,14 @@ public final class AgentRoster {
   private static final int MOST_SLOTS = 16 * AgentRegistry.MOST_OF_REGION;
 
   /** A period in which the agents of a region were heard without a break. */
-  private record Contact(Instant since, Instant last) {}
+  private record ContactPeriod(Instant since, Instant last) {}
 
   /** An agent's last registration, with the time at which it expires. */
-  private record Heard(Timed<AgentId> agent, int slots, int freeSlots) {}
+  private record Registration(TimestampedId<AgentId> agent, int slots, int freeSlots) {}
 
-  private static final class Region {
-    final Map<AgentId, Heard> agents = new HashMap<>();
-    final NavigableSet<Timed<AgentId>> byTime = new TreeSet<>();
+  private static final class RegionAgents {
+    final Map<AgentId, Registration> agents = new HashMap<>();
+    final NavigableSet<TimestampedId<AgentId>> byTime = new TreeSet<>();
     long slots;
     long freeSlots;
 
@@ -55,7 +55,7 @@ public final class AgentRoster {
     /** When each agent fell silent without deregistering, for the last {@link #STALL}. */
     final Map<AgentId, Instant> stalled = new HashMap<>();
 
-    void add(Heard heard) {
+    void add(Registration heard) {
       agents.put(heard.agent().id(), heard);
       byTime.add(heard.agent());
       slots += heard.slots();
@@ -69,7 +69,7 @@ public final class AgentRoster {
     }
 
     void remove(AgentId id) {
-      @Nullable Heard heard = agents.remove(id);
+      @Nullable Registration heard = agents.remove(id);
       if (heard != null) {
         byTime.remove(heard.agent());
         slots -= heard.slots();
@@ -78,12 +78,15 @@ public final class AgentRoster {
     }
   }
 
-  private final Map<RegionId, Region> regions = new HashMap<>();
+  private final Map<RegionId, RegionAgents> regions = new HashMap<>();
   private final Set<RegionId> withAgents = new TreeSet<>();
-  private final Map<RegionId, Contact> contacts = new HashMap<>();
+  private final Map<RegionId, ContactPeriod> contacts = new HashMap<>();
   private final Map<RegionId, Set<RegionId>> closed = new HashMap<>();
 
-  /** Returns the regions that have agents. A region that has lost its last agent is returned once more. */
+  /**
+   * Returns the regions that have agents. A region that has lost its last agent is returned once
+   * more.
+   */
   public List<RegionId> regions(Instant time) {
     List<RegionId> all = List.copyOf(withAgents);
     withAgents.removeIf(id -> agents(id, time) == 0);
@@ -91,13 +94,15 @@ public final class AgentRoster {
   }
 
   public void heard(AgentRegistered agent, Instant time) {
-    Region region = at(agent.region(), time);
+    RegionAgents region = at(agent.region(), time);
     withAgents.add(agent.region());
     int known = region.agents.size();
     region.remove(agent.agentId());
     if (region.agents.size() < AgentRegistry.MOST_OF_REGION) {
       Instant expiry = time.plus(agent.silence());
-      region.add(new Heard(new Timed<>(expiry, agent.agentId()), agent.slots(), agent.freeSlots()));
+      region.add(
+          new Registration(
+              new TimestampedId<>(expiry, agent.agentId()), agent.slots(), agent.freeSlots()));
     }
     region.moves += region.agents.size() - known;
     if (region.freeSlots <= 0) {
@@ -105,16 +110,18 @@ public final class AgentRoster {
     }
     contacts.merge(
         agent.region(),
-        new Contact(time, time),
+        new ContactPeriod(time, time),
         (before, fresh) ->
-            before.last().plus(SILENCE).isBefore(time) ? fresh : new Contact(before.since(), time));
+            before.last().plus(SILENCE).isBefore(time)
+                ? fresh
+                : new ContactPeriod(before.since(), time));
   }
 
   /** Returns the region without the agents that are silent at this time. */
-  private Region at(RegionId id, Instant time) {
-    Region region = regions.computeIfAbsent(id, key -> new Region());
+  private RegionAgents at(RegionId id, Instant time) {
+    RegionAgents region = regions.computeIfAbsent(id, key -> new RegionAgents());
     while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
-      Timed<AgentId> silent = region.byTime.first();
+      TimestampedId<AgentId> silent = region.byTime.first();
       region.leave(silent.id());
       region.stalled.put(silent.id(), silent.at());
     }
@@ -124,12 +131,13 @@ public final class AgentRoster {
 
   /**
    * Returns since when the region's agents have been heard without a break, or empty while none is
-   * heard. The time in which idle agents rest counts as a break. Only a task that was silent during this period counts as silent.
+   * heard. The time in which idle agents rest counts as a break. Only a task that was silent during
+   * this period counts as silent.
    */
   public Optional<Instant> heardSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))
         .filter(contact -> !contact.last().plus(SILENCE).isBefore(time))
-        .map(Contact::since);
+        .map(ContactPeriod::since);
   }
 
   public void probed(AgentMessage.LinksProbed report) {
@@ -142,7 +150,7 @@ public final class AgentRoster {
   }
 
   /** Whether the target's last probe of the source has failed. */
-  public boolean isClosed(RegionId source, RegionId target) {
+  public boolean isLinkDown(RegionId source, RegionId target) {
     return closed.getOrDefault(target, Set.of()).contains(source);
   }
 
@@ -159,7 +167,7 @@ public final class AgentRoster {
    * Whether an agent of the region runs, or has only just fallen silent. A decision that cannot be
    * undone must not take a short stall for a dead machine.
    */
-  public boolean mayRun(RegionId region, Instant time) {
+  public boolean mayHaveAgent(RegionId region, Instant time) {
     return agents(region, time) > 0 || !at(region, time).stalled.isEmpty();
   }
 
@@ -171,7 +179,7 @@ public final class AgentRoster {
    * Returns a number that grows whenever the number of the region's agents changes, also if it soon
    * changes back.
    */
-  public long moves(RegionId region, Instant time) {
+  public long membershipChanges(RegionId region, Instant time) {
     return at(region, time).moves;
   }
 
@@ -185,7 +193,7 @@ public final class AgentRoster {
    * slots before it takes its first task.
    */
   public boolean isFreeSince(RegionId id, Instant start, Instant time) {
-    Region region = at(id, time);
+    RegionAgents region = at(id, time);
     return region.freeSlots > 0 && region.full.isBefore(start);
   }
 

@@ -7,8 +7,8 @@ import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetHistory;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccessRight;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.Right;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.JobEventMessage;
 import java.time.Instant;
@@ -26,19 +26,19 @@ import java.util.stream.Stream;
 /**
  * The changes that one batch of inputs causes. Each change is applied to the state at once, so that
  * the next decision of the batch sees it. The engine publishes nothing until the journal holds the
- * whole batch. Changes made after a {@link #mark} can be undone.
+ * whole batch. Changes made after a {@link #savepoint} can be undone.
  */
 public final class Changes {
   private record Change(String key, Optional<Entity> before, Optional<Entity> after) {
-    private static Set<Right> rights(Optional<Entity> entity) {
+    private static Set<AccessRight> rights(Optional<Entity> entity) {
       return entity.map(Entity::rights).orElse(Set.of());
     }
 
-    Stream<Right> withdrawn() {
+    Stream<AccessRight> withdrawn() {
       return rights(before).stream().filter(right -> !rights(after).contains(right));
     }
 
-    Stream<Right> restored() {
+    Stream<AccessRight> restored() {
       return before.isEmpty()
           ? Stream.empty()
           : rights(after).stream().filter(right -> !rights(before).contains(right));
@@ -57,19 +57,19 @@ public final class Changes {
   private final List<CopyTask> tasks = new ArrayList<>();
   private final List<CopyJobId> directedJobs = new ArrayList<>();
   private final List<JobEventMessage> events = new ArrayList<>();
-  private final List<TargetMove> moves = new ArrayList<>();
+  private final List<TargetTransition> moves = new ArrayList<>();
   private final List<ArchivedWork> archived = new ArrayList<>();
-  private final List<Right> renewed = new ArrayList<>();
+  private final List<AccessRight> renewed = new ArrayList<>();
   private final Map<String, TraceParent> eventCauses = new HashMap<>();
   private Optional<TraceParent> cause = Optional.empty();
   private int fenced;
   private int redispatched;
 
   /** A target that changed its state. */
-  public record TargetMove(TargetCopy before, TargetCopy after) {}
+  public record TargetTransition(TargetCopy before, TargetCopy after) {}
 
   /** A savepoint: a position in the batch to which {@link Changes#undo} can roll back. */
-  public record Mark(
+  public record Savepoint(
       int log,
       int tasks,
       int directedJobs,
@@ -79,7 +79,7 @@ public final class Changes {
       int renewed,
       int fenced,
       int redispatched) {
-    public static final Mark START = new Mark(0, 0, 0, 0, 0, 0, 0, 0, 0);
+    public static final Savepoint START = new Savepoint(0, 0, 0, 0, 0, 0, 0, 0, 0);
   }
 
   /**
@@ -101,8 +101,8 @@ public final class Changes {
     return time;
   }
 
-  public Mark mark() {
-    return new Mark(
+  public Savepoint savepoint() {
+    return new Savepoint(
         log.size(),
         tasks.size(),
         directedJobs.size(),
@@ -115,7 +115,7 @@ public final class Changes {
   }
 
   /** Undoes everything since the savepoint, in the state too. */
-  public void undo(Mark mark) {
+  public void undo(Savepoint mark) {
     for (int i = log.size() - 1; i >= mark.log(); i--) {
       Change change = log.get(i);
       state.apply(change.key(), change.before().orElse(null));
@@ -154,7 +154,7 @@ public final class Changes {
   }
 
   /** Journals the entity unless the state already holds an equal one. */
-  public void ensure(Entity entity) {
+  public void putIfChanged(Entity entity) {
     if (!state.find(entity.key()).equals(Optional.of(entity))) {
       put(entity);
     }
@@ -167,7 +167,7 @@ public final class Changes {
       before
           .map(TargetCopy.class::cast)
           .filter(target -> !target.state().equals(after.state()))
-          .ifPresent(target -> moves.add(new TargetMove(target, after)));
+          .ifPresent(target -> moves.add(new TargetTransition(target, after)));
       remember(after);
     }
   }
@@ -210,17 +210,17 @@ public final class Changes {
   }
 
   /** Sends the job's directives to all agents, as they are at the end of the batch. */
-  public void direct(CopyJobId jobId) {
+  public void sendDirectives(CopyJobId jobId) {
     directedJobs.add(jobId);
   }
 
-  public void tell(JobEventMessage event) {
+  public void emit(JobEventMessage event) {
     events.add(event);
     cause.ifPresent(trace -> eventCauses.put(event.id(), trace));
   }
 
   /** Adds data to the first event since the savepoint, which must exist. */
-  public void addToFirstEvent(Mark since, Map<String, Object> data) {
+  public void addToFirstEvent(Savepoint since, Map<String, Object> data) {
     events.set(since.events(), events.get(since.events()).with(data));
   }
 
@@ -233,7 +233,7 @@ public final class Changes {
   }
 
   /** Counts a result that was ignored because its attempt no longer counts. */
-  public void fence() {
+  public void countFenced() {
     fenced++;
   }
 
@@ -254,12 +254,12 @@ public final class Changes {
   }
 
   /** Returns the entities that were written since the savepoint. */
-  public Stream<Entity> written(Mark since) {
+  public Stream<Entity> written(Savepoint since) {
     return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
   }
 
   /** Returns the entities that have lost a right since the savepoint, as they were before. */
-  public List<Entity> weakened(Mark since) {
+  public List<Entity> withLostRights(Savepoint since) {
     return log.subList(since.log(), log.size()).stream()
         .filter(change -> change.withdrawn().findAny().isPresent())
         .flatMap(change -> change.before().stream())
@@ -270,7 +270,7 @@ public final class Changes {
    * Returns the entities of this type that have changed since the savepoint, as they were at the
    * savepoint.
    */
-  public <E extends Entity> Map<String, Optional<E>> before(Mark since, Class<E> type) {
+  public <E extends Entity> Map<String, Optional<E>> before(Savepoint since, Class<E> type) {
     Map<String, Optional<E>> first = new LinkedHashMap<>();
     for (Change change : log.subList(since.log(), log.size())) {
       if (change.after().filter(type::isInstance).isPresent()) {
@@ -280,8 +280,8 @@ public final class Changes {
     return first;
   }
 
-  public Map<Right, RightStatus> rights() {
-    Map<Right, RightStatus> last = new LinkedHashMap<>();
+  public Map<AccessRight, RightStatus> rights() {
+    Map<AccessRight, RightStatus> last = new LinkedHashMap<>();
     renewed.forEach(right -> last.put(right, RightStatus.RESTORED));
     for (Change change : log) {
       change.withdrawn().forEach(right -> last.put(right, RightStatus.WITHDRAWN));
@@ -327,7 +327,7 @@ public final class Changes {
     return Optional.ofNullable(eventCauses.get(event.id()));
   }
 
-  public List<TargetMove> targetMoves() {
+  public List<TargetTransition> targetTransitions() {
     return Collections.unmodifiableList(moves);
   }
 

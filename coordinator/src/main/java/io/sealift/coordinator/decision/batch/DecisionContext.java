@@ -13,7 +13,7 @@ import java.time.Instant;
  */
 public record DecisionContext(
     Changes changes,
-    Policy policy,
+    EnginePolicy policy,
     AgentRoster roster,
     TaskLiveness liveness,
     IdSource ids,

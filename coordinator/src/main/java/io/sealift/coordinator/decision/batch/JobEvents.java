@@ -3,8 +3,8 @@ package io.sealift.coordinator.decision.batch;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
 import io.sealift.coordinator.state.Share;
@@ -14,7 +14,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
@@ -43,7 +43,7 @@ public record JobEvents(IdSource ids, Instant now) {
   }
 
   public JobEventMessage refused(RefusedRequest request) {
-    RefusedRequest.Sent sent = request.sent();
+    RefusedRequest.RecordPosition sent = request.sent();
     Map<String, Object> data = new LinkedHashMap<>(sent.data());
     request.token().ifPresent(token -> data.put("requestToken", token.value()));
     request.account().ifPresent(account -> data.put("account", account.value()));
@@ -109,7 +109,9 @@ public record JobEvents(IdSource ids, Instant now) {
     data.put("region", snapshot.region().value());
     data.put(
         "imageIds",
-        state.images().madeOf(snapshot.snapshotId()).stream().map(Object::toString).toList());
+        state.images().usingSnapshot(snapshot.snapshotId()).stream()
+            .map(Object::toString)
+            .toList());
     return event("snapshot." + change, snapshot.snapshotId().value(), data);
   }
 
@@ -137,7 +139,7 @@ public record JobEvents(IdSource ids, Instant now) {
    * @param lastImage the image with which a deleted version ended
    */
   public JobEventMessage version(
-      String change, NamedVersions named, Version version, Optional<Image> lastImage) {
+      String change, ImageVersions named, Version version, Optional<Image> lastImage) {
     Map<String, Object> data = new LinkedHashMap<>();
     data.put("account", named.id().account().value());
     data.put("name", named.id().name());
@@ -178,7 +180,7 @@ public record JobEvents(IdSource ids, Instant now) {
   public JobEventMessage share(String change, ClusterState state, Share share) {
     Share.Subject subject = share.subject();
     Optional<VersionId> ofImage = subject.imageId().flatMap(state::image).map(Image::version);
-    NameId nameId = subject.nameId().or(() -> ofImage.map(VersionId::nameId)).orElseThrow();
+    ImageNameId nameId = subject.nameId().or(() -> ofImage.map(VersionId::nameId)).orElseThrow();
     Map<String, Object> data = shareData(nameId, share.account());
     subject
         .number()
@@ -197,7 +199,7 @@ public record JobEvents(IdSource ids, Instant now) {
     return event("hold." + change, hold.imageId().value(), data);
   }
 
-  private static Map<String, Object> shareData(NameId nameId, AccountId receiver) {
+  private static Map<String, Object> shareData(ImageNameId nameId, AccountId receiver) {
     return new TreeMap<>(
         Map.of(
             "account",
@@ -209,7 +211,7 @@ public record JobEvents(IdSource ids, Instant now) {
   }
 
   /** Announces each key ring that has changed its condition since the savepoint. */
-  public void keyRings(Changes changes, Changes.Mark since) {
+  public void keyRings(Changes changes, Changes.Savepoint since) {
     changes
         .before(since, KeyRingRecord.class)
         .forEach(
@@ -218,7 +220,7 @@ public record JobEvents(IdSource ids, Instant now) {
               if (ring.condition()
                   != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
                 String region = ring.region().value();
-                changes.tell(
+                changes.emit(
                     event("key-ring." + word(ring.condition()), region, Map.of("region", region)));
               }
             });

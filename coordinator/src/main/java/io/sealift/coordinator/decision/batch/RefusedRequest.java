@@ -14,12 +14,15 @@ import java.util.Optional;
  * @param token the token of the request, if it is valid
  */
 public record RefusedRequest(
-    Sent sent, Optional<AccountId> account, Optional<RequestToken> token, Refusal refusal) {
+    RecordPosition sent,
+    Optional<AccountId> account,
+    Optional<RequestToken> token,
+    Refusal refusal) {
   /**
    * The position and key of the request on Kafka. The producer knows them, and finds the event
    * about its request with them.
    */
-  public record Sent(int partition, long offset, Optional<String> keySha256) {
+  public record RecordPosition(int partition, long offset, Optional<String> keySha256) {
     /** Returns the fields that identify the request in the event that answers it. */
     public Map<String, Object> data() {
       Map<String, Object> data = new HashMap<>(Map.of("partition", partition, "offset", offset));

@@ -3,7 +3,7 @@ package io.sealift.coordinator.decision.batch;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.index.Timed;
+import io.sealift.coordinator.state.index.TimestampedId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TaskId;
 import java.time.Instant;
@@ -27,42 +27,42 @@ public final class TaskLiveness {
   public static final int UPLOADS_AT_ONCE = 1_000;
 
   /** The last report about a task. */
-  private record Sign(RegionId region, Instant at, long bytesDone) {}
+  private record TaskHeartbeat(RegionId region, Instant at, long bytesDone) {}
 
   /**
    * The published tasks of a region. A task that ended is removed lazily, when it is next checked.
    */
-  private static final class Region {
+  private static final class RegionTasks {
     /** Tasks that no agent has reported, by the time of their publication. */
-    final NavigableSet<Timed<TaskId>> waiting = new TreeSet<>();
+    final NavigableSet<TimestampedId<TaskId>> waiting = new TreeSet<>();
 
     /** Tasks with an attempt, by the time of its last report. */
-    final NavigableSet<Timed<TaskId>> running = new TreeSet<>();
+    final NavigableSet<TimestampedId<TaskId>> running = new TreeSet<>();
 
     /** The latest publication of a task that an agent has started. */
     Instant newestStarted = Instant.EPOCH;
   }
 
-  private final Map<RegionId, Region> regions = new HashMap<>();
-  private final Map<TaskId, Sign> signs = new HashMap<>();
+  private final Map<RegionId, RegionTasks> regions = new HashMap<>();
+  private final Map<TaskId, TaskHeartbeat> signs = new HashMap<>();
   private final NavigableMap<TargetId, Instant> uploads = new TreeMap<>();
   private Optional<TargetId> lastUploadChecked = Optional.empty();
   private Instant followedUntil = Instant.MIN;
   private Instant began = Instant.MAX;
 
   /** Learns which tasks were published since the last call. */
-  public void follow(ClusterState state, Instant time) {
+  public void trackPublished(ClusterState state, Instant time) {
     began = began.isBefore(time) ? began : time;
     for (CopyTask task : state.tasks().publishedSince(followedUntil)) {
       if (!signs.containsKey(task.taskId())) {
-        of(task.region()).waiting.add(new Timed<>(task.phaseSince(), task.taskId()));
+        of(task.region()).waiting.add(new TimestampedId<>(task.phaseSince(), task.taskId()));
       }
     }
     followedUntil = time;
   }
 
   /** Learns all published tasks again, because changes of the state were undone. */
-  public void followAnew() {
+  public void resetTracking() {
     followedUntil = Instant.MIN;
   }
 
@@ -70,16 +70,16 @@ public final class TaskLiveness {
    * Returns the later of {@code agentsHeard} and the time when this engine began to read task
    * reports. A new owner of the engine also reads registrations from before that time.
    */
-  public Instant listening(Instant agentsHeard) {
+  public Instant listeningSince(Instant agentsHeard) {
     return agentsHeard.isBefore(began) ? began : agentsHeard;
   }
 
-  private Region of(RegionId id) {
-    return regions.computeIfAbsent(id, key -> new Region());
+  private RegionTasks of(RegionId id) {
+    return regions.computeIfAbsent(id, key -> new RegionTasks());
   }
 
   public void heard(CopyTask task, int dispatch, Instant time) {
-    Region region = of(task.region());
+    RegionTasks region = of(task.region());
     // Parked tasks are skipped, because their phaseSince is in the future.
     if (task.phase() == CopyTask.Phase.DISPATCHED
         && task.dispatch() == dispatch
@@ -88,8 +88,8 @@ public final class TaskLiveness {
     }
     long bytesDone = bytesDone(task.taskId());
     forget(task.taskId());
-    region.waiting.remove(new Timed<>(task.phaseSince(), task.taskId()));
-    add(task.taskId(), new Sign(task.region(), time, bytesDone));
+    region.waiting.remove(new TimestampedId<>(task.phaseSince(), task.taskId()));
+    add(task.taskId(), new TaskHeartbeat(task.region(), time, bytesDone));
   }
 
   /** Returns the publication time of the newest task that an agent of the region has started. */
@@ -97,26 +97,28 @@ public final class TaskLiveness {
     return of(id).newestStarted;
   }
 
-  private void add(TaskId id, Sign sign) {
+  private void add(TaskId id, TaskHeartbeat sign) {
     signs.put(id, sign);
-    of(sign.region()).running.add(new Timed<>(sign.at(), id));
+    of(sign.region()).running.add(new TimestampedId<>(sign.at(), id));
   }
 
   public void advanced(TaskId id, long bytes) {
     signs.computeIfPresent(
-        id, (key, sign) -> new Sign(sign.region(), sign.at(), Math.max(sign.bytesDone(), bytes)));
+        id,
+        (key, sign) ->
+            new TaskHeartbeat(sign.region(), sign.at(), Math.max(sign.bytesDone(), bytes)));
   }
 
   /** Returns the most plain bytes that an attempt has finished since the task was published. */
   public long bytesDone(TaskId id) {
-    @Nullable Sign sign = signs.get(id);
+    @Nullable TaskHeartbeat sign = signs.get(id);
     return sign == null ? 0 : sign.bytesDone();
   }
 
   public void forget(TaskId id) {
-    @Nullable Sign sign = signs.remove(id);
+    @Nullable TaskHeartbeat sign = signs.remove(id);
     if (sign != null) {
-      of(sign.region()).running.remove(new Timed<>(sign.at(), id));
+      of(sign.region()).running.remove(new TimestampedId<>(sign.at(), id));
     }
   }
 
@@ -128,7 +130,8 @@ public final class TaskLiveness {
    */
   public List<CopyTask> silent(ClusterState state, RegionId id, Instant listening, Instant time) {
     List<CopyTask> silent = new ArrayList<>();
-    for (Timed<TaskId> last : before(of(id).running, listening.isAfter(time) ? listening : time)) {
+    for (TimestampedId<TaskId> last :
+        before(of(id).running, listening.isAfter(time) ? listening : time)) {
       Optional<CopyTask> task = published(state, last);
       if (task.isEmpty()) {
         forget(last.id());
@@ -145,7 +148,7 @@ public final class TaskLiveness {
   /** Returns the tasks that were published before this time and that no agent has started. */
   public List<CopyTask> notStarted(ClusterState state, RegionId id, Instant time) {
     List<CopyTask> notStarted = new ArrayList<>();
-    for (Timed<TaskId> last : before(of(id).waiting, time)) {
+    for (TimestampedId<TaskId> last : before(of(id).waiting, time)) {
       Optional<CopyTask> task = published(state, last).filter(t -> !signs.containsKey(t.taskId()));
       if (task.isPresent()) {
         notStarted.add(task.get());
@@ -156,12 +159,13 @@ public final class TaskLiveness {
     return notStarted;
   }
 
-  private static List<Timed<TaskId>> before(NavigableSet<Timed<TaskId>> tasks, Instant time) {
-    return Timed.before(tasks, time).toList();
+  private static List<TimestampedId<TaskId>> before(
+      NavigableSet<TimestampedId<TaskId>> tasks, Instant time) {
+    return TimestampedId.before(tasks, time).toList();
   }
 
   /** Returns the task, unless it has ended, waits, or was published again since then. */
-  private static Optional<CopyTask> published(ClusterState state, Timed<TaskId> last) {
+  private static Optional<CopyTask> published(ClusterState state, TimestampedId<TaskId> last) {
     return state
         .task(last.id())
         .filter(task -> task.phase() == CopyTask.Phase.DISPATCHED)

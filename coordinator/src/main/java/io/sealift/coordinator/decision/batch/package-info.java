@@ -1,6 +1,6 @@
 /**
- * The context that all decisions of a batch share: the batch's changes and events, the limits, the time and the
- * agents.
+ * The context that all decisions of a batch share: the batch's changes and events, the limits, the
+ * time and the agents.
  */
 @NullMarked
 package io.sealift.coordinator.decision.batch;

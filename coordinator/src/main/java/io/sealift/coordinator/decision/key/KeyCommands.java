@@ -2,8 +2,8 @@ package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.KeyBudget;
 import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.rules.KeyRingQuota;
 import io.sealift.coordinator.rules.KeyRules;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -17,7 +17,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
@@ -40,24 +40,24 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
       EnumSet.of(KeyAction.SCHEDULE_DELETION, KeyAction.CANCEL_DELETION);
 
   /** A change to a key, and the region that makes it. */
-  public record Wanted(RegionId region, KeyChange change) {}
+  public record PlannedChange(RegionId region, KeyChange change) {}
 
   /**
    * Checks the creation of a key, and returns the work for its region.
    *
    * @throws RefusedException with {@code INVALID} for a bad description or rotation interval, with
    *     {@code CONFLICT} if the key ring is missing or outdated, or if the region is unknown or the
-   *     {@link KeyBudget} is used up
+   *     {@link KeyRingQuota} is used up
    */
-  public Wanted create(AccountId account, Command.CreateKey create) {
+  public PlannedChange create(AccountId account, Command.CreateKey create) {
     RegionId region = FieldRules.region("region", create.region(), state.regions());
     String description = create.description().orElse("");
     requireDescription(description);
     requireInterval(create.rotationSeconds());
     requireRing(region);
     KeyId keyId = new KeyId(KeyId.PREFIX + ids.next());
-    new KeyBudget(state, account, region).require(keyId, description);
-    return new Wanted(
+    new KeyRingQuota(state, account, region).require(keyId, description);
+    return new PlannedChange(
         region,
         new KeyChange(
             KeyAction.CREATE, keyId, description, Optional.empty(), create.rotationSeconds()));
@@ -71,13 +71,13 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
    *     for the deletion of a protected key, {@code FORBIDDEN} at the limit of versions, or {@code
    *     CONFLICT} if the state of the key or its ring forbids the change
    */
-  public Wanted change(AccountId account, Command.ChangeKey change) {
+  public PlannedChange change(AccountId account, Command.ChangeKey change) {
     if (BY_COMMANDS_OF_THEIR_OWN.contains(change.action())) {
       throw RefusedException.invalid("action", "must not be " + change.action());
     }
     KeyDescription key = changeable(account, change.keyId(), change.action());
     if (change.action() == KeyAction.ROTATE) {
-      new KeyBudget(state, account, key.region()).requireRoomInBackup();
+      new KeyRingQuota(state, account, key.region()).requireRoomInBackup();
     }
     boolean scheduling = change.action() == KeyAction.SCHEDULE_DELETION;
     if (scheduling != change.deletionDays().isPresent()) {
@@ -85,7 +85,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
           "days", "required to schedule a deletion, and not allowed otherwise");
     }
     if (scheduling && KeyProfile.of(state, key.keyId()).deletionProtected()) {
-      throw new RefusedException(Reason.KEY_PROTECTED, "keyId", key.keyId());
+      throw new RefusedException(RefusalReason.KEY_PROTECTED, "keyId", key.keyId());
     }
     if (scheduling) {
       int days = change.deletionDays().orElseThrow();
@@ -97,11 +97,11 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
     if (change.action() == KeyAction.ROTATE) {
       requireRing(key.region());
       requireRoom(key);
-      if (Restore.holds(state, key.region())) {
+      if (Restore.awaitsComparison(state, key.region())) {
         throw RefusedException.conflict("region", Restore.WAITS + "; try again later");
       }
     }
-    return new Wanted(
+    return new PlannedChange(
         key.region(),
         new KeyChange(change.action(), key.keyId(), "", change.deletionDays(), Optional.empty()));
   }
@@ -129,11 +129,11 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
    *     unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key
    *     cannot be changed now
    */
-  public Wanted describe(AccountId account, Command.DescribeKey describe) {
+  public PlannedChange describe(AccountId account, Command.DescribeKey describe) {
     requireDescription(describe.description());
     KeyDescription key = changeable(account, describe.keyId(), KeyAction.DESCRIBE);
-    new KeyBudget(state, account, key.region()).require(key.keyId(), describe.description());
-    return new Wanted(
+    new KeyRingQuota(state, account, key.region()).require(key.keyId(), describe.description());
+    return new PlannedChange(
         key.region(),
         new KeyChange(
             KeyAction.DESCRIBE,
@@ -150,11 +150,11 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
    *     unknown key, {@code NOT_PERMITTED} for a region's own key, or {@code CONFLICT} if the key
    *     cannot be changed now
    */
-  public Wanted setRotation(AccountId account, Command.SetKeyRotation rotation) {
+  public PlannedChange setRotation(AccountId account, Command.SetKeyRotation rotation) {
     requireInterval(rotation.seconds());
     KeyDescription key = changeable(account, rotation.keyId(), KeyAction.SET_ROTATION);
     requireRing(key.region());
-    return new Wanted(
+    return new PlannedChange(
         key.region(),
         new KeyChange(
             KeyAction.SET_ROTATION, key.keyId(), "", Optional.empty(), rotation.seconds()));
@@ -183,7 +183,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
             == KeyRingCondition.MISSING) {
       requireRing(key.description().region());
     }
-    KeyRules.requireUnchanging(state, key.description().keyId());
+    KeyRules.requireNoRunningChange(state, key.description().keyId());
     return key.description();
   }
 

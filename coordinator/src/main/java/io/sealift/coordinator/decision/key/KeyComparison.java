@@ -34,7 +34,7 @@ public record KeyComparison(Changes changes) {
     }
     Optional<RegionKey> known = changes.state().key(key.keyId());
     if (known.isPresent()) {
-      return KeyReports.isSame(known.get().description(), key)
+      return KeyReportDecider.isSame(known.get().description(), key)
           ? known(tally, known.get(), key)
           : tally;
     }
@@ -44,7 +44,7 @@ public record KeyComparison(Changes changes) {
     RegionKey added = new RegionKey(key);
     changes.put(added);
     changes.renewRights(added);
-    new NeededKeys(changes, key.region()).added(added);
+    new MissingKeyTracker(changes, key.region()).added(added);
     String line =
         "key %s of account %s was added; it is %s"
             .formatted(key.keyId(), key.owner().get(), key.state().words());
@@ -58,8 +58,8 @@ public record KeyComparison(Changes changes) {
    * agents update the ring from the journal.
    */
   private RebuildTally known(RebuildTally tally, RegionKey known, KeyDescription key) {
-    RegionKey joined = KeyReports.joined(changes.state(), known, key);
-    changes.ensure(joined);
+    RegionKey joined = KeyReportDecider.joined(changes.state(), known, key);
+    changes.putIfChanged(joined);
     KeyDescription after = joined.description();
     String name = "key %s of account %s".formatted(key.keyId(), key.owner().orElseThrow());
     RebuildTally told = tally;

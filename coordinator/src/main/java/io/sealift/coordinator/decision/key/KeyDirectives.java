@@ -2,13 +2,13 @@ package io.sealift.coordinator.decision.key;
 
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.coordinator.state.index.ProtectionIndex;
+import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.message.DirectiveMessage;
@@ -41,7 +41,7 @@ public final class KeyDirectives {
   public static List<DirectiveMessage> changed(Changes changes) {
     ClusterState state = changes.state();
     Map<String, Optional<KeyRingRecord>> before =
-        changes.before(Changes.Mark.START, KeyRingRecord.class);
+        changes.before(Changes.Savepoint.START, KeyRingRecord.class);
     Set<RegionKey> keys = new LinkedHashSet<>();
     Set<KeyRingRecord> rings = new LinkedHashSet<>();
     changes
@@ -63,7 +63,7 @@ public final class KeyDirectives {
                   keys.addAll(state.references().keysIn(ring.region()));
                 }
               } else if (entity.orElse(null) instanceof Snapshot disk
-                  && ProtectionIndex.needsVault(disk)) {
+                  && VaultProtectionIndex.needsVault(disk)) {
                 rings.add(KeyRingRecord.of(state, disk.region()));
               }
             });
@@ -89,8 +89,10 @@ public final class KeyDirectives {
               KeyRingRecord.of(state, key.description().region()).givenUpAt()));
     }
     for (KeyRingRecord ring : rings) {
-      List<KeyId> needed = ring.storeKeys().needed().stream().map(StoreKeys.Needed::keyId).toList();
-      boolean mayDestroy = !Restore.isUnconfirmed(state) && !Restore.holds(state, ring.region());
+      List<KeyId> needed =
+          ring.storeKeys().needed().stream().map(MissingStoreKeys.NeededKey::keyId).toList();
+      boolean mayDestroy =
+          !Restore.isUnconfirmed(state) && !Restore.awaitsComparison(state, ring.region());
       directives.add(
           new KeyRingAccepted(
               ring.region(),
@@ -99,7 +101,7 @@ public final class KeyDirectives {
               ring.condition() == KeyRingCondition.IN_ORDER,
               mayDestroy,
               needed.isEmpty()
-                  && !Restore.holds(state, ring.region())
+                  && !Restore.awaitsComparison(state, ring.region())
                   && !UnknownStore.isIn(state, ring.region()),
               needed,
               state.protection().dependsOnVault(ring.region())));

@@ -40,7 +40,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     if (report.hasSnapshots()
         && state().find(KeyRingRecord.class, known.key()).isEmpty()
         && state().snapshots().isEmpty(region)) {
-      changes().ensure(new UnknownStore(region));
+      changes().putIfChanged(new UnknownStore(region));
     }
     Optional<KeyRingId> ringId =
         known.ringId().or(() -> report.ring().map(KeyRingFindings::ringId));
@@ -51,7 +51,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
       problem = problem(report, found);
       found.ifPresent(ring -> lacking(region, ring.missing()));
     }
-    changes().ensure(known.withRingId(ringId).withProblem(problem));
+    changes().putIfChanged(known.withRingId(ringId).withProblem(problem));
     found.ifPresent(ring -> learn(region, ring));
     found
         .flatMap(
@@ -59,7 +59,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
                 report
                     .backupSigner()
                     .map(signer -> BackupSigners.of(state(), region).with(ring.ringId(), signer)))
-        .ifPresent(changes()::ensure);
+        .ifPresent(changes()::putIfChanged);
   }
 
   /**
@@ -111,7 +111,8 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     Map<KeyId, List<Integer>> versions = new HashMap<>();
     missing.forEach(key -> versions.put(key.keyId(), key.versions()));
     for (RegionKey key : state().references().keysIn(region)) {
-      changes().ensure(key.lacking(versions.getOrDefault(key.description().keyId(), List.of())));
+      changes()
+          .putIfChanged(key.lacking(versions.getOrDefault(key.description().keyId(), List.of())));
     }
   }
 
@@ -125,14 +126,14 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
                     && !key.isOfRegion()
                     && !key.isDestroyed())
         .toList()
-        .forEach(new KeyReports(context)::destroyed);
+        .forEach(new KeyReportDecider(context)::destroyed);
     // After a restore, the comparison takes the keys of customers, and lists the changes.
     ring.newer().stream()
         .filter(
             key ->
                 key.region().equals(region)
-                    && (key.owner().isEmpty() || !Restore.holds(state, region)))
-        .forEach(new KeyReports(context)::learn);
-    new NeededKeys(changes(), region).checked(ring);
+                    && (key.owner().isEmpty() || !Restore.awaitsComparison(state, region)))
+        .forEach(new KeyReportDecider(context)::learn);
+    new MissingKeyTracker(changes(), region).checked(ring);
   }
 }

@@ -3,8 +3,8 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.decision.batch.AgentRoster;
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.decision.batch.JobEvents;
-import io.sealift.coordinator.decision.batch.Policy;
 import io.sealift.coordinator.decision.batch.TaskLiveness;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
@@ -29,7 +29,7 @@ public interface Decider {
     return changes().state();
   }
 
-  default Policy policy() {
+  default EnginePolicy policy() {
     return context().policy();
   }
 

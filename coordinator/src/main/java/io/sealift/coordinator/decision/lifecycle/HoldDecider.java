@@ -6,7 +6,7 @@ import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ImageStatus;
@@ -48,7 +48,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
             now(),
             List.of(request.accessKeyId()));
     changes().put(hold);
-    changes().tell(events().hold("added", hold));
+    changes().emit(events().hold("added", hold));
     return hold.holdId();
   }
 
@@ -70,7 +70,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
                         "image %s has no hold %s".formatted(image.imageId(), request.holdId())));
     if (!request.scopedKey().map(hold.accessKeys()::contains).orElse(true)) {
       throw RefusedException.notPermitted(
-              "holdId", "another access key has added the hold of " + hold.place())
+              "holdId", "another access key has added the hold of " + hold.location())
           .remedy(
               "with that key, or a key without a scope",
               "disk detach",
@@ -83,15 +83,15 @@ public record HoldDecider(DecisionContext context) implements Decider {
     // A failed and replaced copy is kept only for its holds, so delete it with the last hold.
     if (!image.isFinished()
         && Hold.on(state(), image.imageId()).isEmpty()
-        && new NamedVersions(state(), image.version().nameId()).replacement(image).isPresent()) {
-      lifecycle().forget(image.imageId());
+        && new ImageVersions(state(), image.version().nameId()).replacement(image).isPresent()) {
+      lifecycle().removeImage(image.imageId());
     }
     return request.holdId();
   }
 
   void end(Hold hold) {
     changes().remove(hold.key());
-    changes().tell(events().hold("removed", hold));
+    changes().emit(events().hold("removed", hold));
   }
 
   /**
@@ -100,7 +100,7 @@ public record HoldDecider(DecisionContext context) implements Decider {
    */
   void cancelled(Image image) {
     if (Hold.on(state(), image.imageId()).isEmpty()) {
-      lifecycle().forget(image.imageId());
+      lifecycle().removeImage(image.imageId());
     } else {
       changes().put(image.withStatus(ImageStatus.CREATE_FAILED));
     }

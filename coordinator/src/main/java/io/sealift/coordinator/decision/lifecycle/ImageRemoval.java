@@ -13,9 +13,9 @@ import java.util.Optional;
 
 /** Removes images from the journal. The caller has checked the {@link DeletionRules}. */
 public record ImageRemoval(DecisionContext context) implements Decider {
-  public void delete(Image image, CatalogCommand.Retention snapshots) {
+  public void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
     List<SnapshotId> unused =
-        snapshots == CatalogCommand.Retention.DELETE
+        snapshots == CatalogCommand.SnapshotRetention.DELETE
             ? DeletionRules.snapshotsOnlyOf(state(), image)
             : List.of();
     // The image goes first, because the event of its version needs the digests of the snapshots.
@@ -31,6 +31,6 @@ public record ImageRemoval(DecisionContext context) implements Decider {
     changes().remove(Image.KIND + imageId);
     changes().remove(ImageProfile.KIND + imageId);
 
-    image.ifPresent(ledger()::left);
+    image.ifPresent(ledger()::imageRemoved);
   }
 }

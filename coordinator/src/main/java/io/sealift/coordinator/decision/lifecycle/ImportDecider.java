@@ -8,17 +8,17 @@ import io.sealift.coordinator.rules.ImportComparison;
 import io.sealift.coordinator.rules.ImportPlan;
 import io.sealift.coordinator.rules.ImportRules;
 import io.sealift.coordinator.rules.ImportVerdict;
-import io.sealift.coordinator.rules.SeedKey;
+import io.sealift.coordinator.rules.SeedKeyPermissions;
 import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -26,8 +26,8 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.Open;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyRequestBuilder;
@@ -74,9 +74,9 @@ public final class ImportDecider implements Decider {
    *     breaks a rule of imports or copies
    */
   public ImportAnswer decide() {
-    Optional<CopyJobId> earlier = jobs().accepted(account, request.requestToken(), request);
+    Optional<CopyJobId> earlier = jobs().findByToken(account, request.requestToken(), request);
     ImportComparison comparison = new ImportComparison(state(), account, request, this::isInScope);
-    Optional<SeedKey> seedKey = seedKey();
+    Optional<SeedKeyPermissions> seedKey = seedKey();
     if (earlier.isPresent()) {
       seedKey.ifPresent(key -> key.requireSeed(earlier.get()));
       return repeated(comparison, earlier.get());
@@ -84,7 +84,7 @@ public final class ImportDecider implements Decider {
     if (request.disks().isEmpty()
         && request.digest().isEmpty()
         && request.importedFrom().isEmpty()) {
-      throw new RefusedException(Reason.WRONG_DISKS, "disks", 0);
+      throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", 0);
     }
     ImportVerdict verdict = seedKey.map(key -> key.verdict(request)).orElseGet(comparison::verdict);
     Optional<PublisherSignature> signature =
@@ -92,7 +92,7 @@ public final class ImportDecider implements Decider {
     ImportAnswer answer = start(comparison, verdict);
     signature.ifPresent(
         checked -> ledger().sign(nameId().version(answer.version().orElseThrow()), checked));
-    NamedVersions named = new NamedVersions(state(), nameId());
+    ImageVersions named = new ImageVersions(state(), nameId());
     Optional<String> unsigned =
         answer
             .version()
@@ -110,12 +110,12 @@ public final class ImportDecider implements Decider {
     if (request.disks().isEmpty()) {
       throw RefusedException.invalid("signature", "is only for a request with disks");
     }
-    return new SignatureRules(new NamedVersions(state(), nameId()))
+    return new SignatureRules(new ImageVersions(state(), nameId()))
         .check(statement.orElseThrow(), given);
   }
 
-  private NameId nameId() {
-    return new NameId(account, request.name());
+  private ImageNameId nameId() {
+    return new ImageNameId(account, request.name());
   }
 
   private ImportAnswer start(ImportComparison comparison, ImportVerdict verdict) {
@@ -133,16 +133,16 @@ public final class ImportDecider implements Decider {
     requireRoom();
     verdict.rivals().forEach(this::requireAbandoned);
     ImportPlan plan =
-        new ImportRules(state(), account).upload(policy().catalog(), request, verdict.seed());
+        new ImportRules(state(), account).plan(policy().catalog(), request, verdict.seed());
     VersionId version = plan.version().orElseThrow();
-    int highest = new NamedVersions(state(), version.nameId()).highestNumber();
+    int highest = new ImageVersions(state(), version.nameId()).highestNumber();
     Optional<String> skip =
         version.number() > highest + 1
             ? Optional.of(
                 "%s skips numbers, so that no number from before a restore is used twice"
                     .formatted(version))
             : Optional.empty();
-    CopyJobId job = new ImportJobs(context).create(account, submit, plan, this::isInScope);
+    CopyJobId job = new ImportJobFactory(context).create(account, submit, plan, this::isInScope);
     return answer(comparison, verdict.withNotice(skip), job);
   }
 
@@ -159,7 +159,8 @@ public final class ImportDecider implements Decider {
             // After a step of the clock, the other import only counts as abandoned too early.
             : Duration.between(current.since(), now()).abs();
     if (idle.compareTo(ABANDONED) < 0) {
-      throw new RefusedException(Reason.IMPORT_RUNNING, "name", rival.jobId(), rival.version());
+      throw new RefusedException(
+          RefusalReason.IMPORT_RUNNING, "name", rival.jobId(), rival.version());
     }
   }
 
@@ -179,10 +180,10 @@ public final class ImportDecider implements Decider {
           new CopyRules(state(), policy().catalog(), policy().maxTargets(), account)
               .check(copyOf(source), Set.of());
     } catch (RefusedException e) {
-      if (e.refusal().reason() != Reason.COPY_RUNNING || hasScope()) {
+      if (e.refusal().reason() != RefusalReason.COPY_RUNNING || hasScope()) {
         throw e;
       }
-      NamedVersions named = new NamedVersions(state(), source.version().nameId());
+      ImageVersions named = new ImageVersions(state(), source.version().nameId());
       return answer(
           comparison, verdict, named.in(source.version(), region()).orElseThrow(() -> e).jobId());
     }
@@ -228,7 +229,7 @@ public final class ImportDecider implements Decider {
             .map(Image::version)
             .or(() -> state().job(job).flatMap(CopyJob::imageVersion));
     return new ImportAnswer(
-        Open.of(verdict.outcome()),
+        OpenEnum.of(verdict.outcome()),
         request.name(),
         version.map(VersionId::number),
         target.flatMap(TargetCopy::imageId),
@@ -249,8 +250,8 @@ public final class ImportDecider implements Decider {
     return new RegionId(request.region());
   }
 
-  private Optional<SeedKey> seedKey() {
-    return submit.accessKeyId().flatMap(key -> SeedKey.withId(state(), account, key));
+  private Optional<SeedKeyPermissions> seedKey() {
+    return submit.accessKeyId().flatMap(key -> SeedKeyPermissions.withId(state(), account, key));
   }
 
   private boolean hasScope() {

@@ -4,9 +4,9 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.HoldRules;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.QuotaRules;
-import io.sealift.coordinator.rules.RuleRetry;
+import io.sealift.coordinator.rules.ReplicationRetryRules;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageProfile;
@@ -30,9 +30,13 @@ import java.util.Optional;
  * already are in the requested state.
  */
 public record JobControl(DecisionContext context) implements Decider {
-/** Applies the action to the job's chosen targets, and returns the job's id.
- * @throws RefusedException with {@code NOT_FOUND} if the job has no target in the region, or {@code CONFLICT} if no target allows the action now. A resume or retry can also be refused like a new copy
- */
+  /**
+   * Applies the action to the job's chosen targets, and returns the job's id.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} if the job has no target in the region, or
+   *     {@code CONFLICT} if no target allows the action now. A resume or retry can also be refused
+   *     like a new copy
+   */
   public String control(CopyJob known, Command.ControlJob control) {
     CopyJob job = control.action() == Command.Action.RETRY ? withRepairedSource(known) : known;
     List<TargetCopy> chosen = chosen(job, control.region());
@@ -54,19 +58,23 @@ public record JobControl(DecisionContext context) implements Decider {
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
       // Checked after the retries, because one of them may be the copy to the hub.
       willing.forEach(
-          target -> Hubs.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
+          target ->
+              HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
     }
     return job.jobId().value();
   }
 
-  /** Points the job to the current snapshots of its source image, because a repair gives the source image other snapshots with the same plain bytes. */
+  /**
+   * Points the job to the current snapshots of its source image, because a repair gives the source
+   * image other snapshots with the same plain bytes.
+   */
   private CopyJob withRepairedSource(CopyJob job) {
     CopyJob current =
         job.sourceImage()
             .flatMap(state()::image)
             .map(image -> job.withSourceSnapshots(image.snapshots()))
             .orElse(job);
-    changes().ensure(current);
+    changes().putIfChanged(current);
     return current;
   }
 
@@ -74,7 +82,7 @@ public record JobControl(DecisionContext context) implements Decider {
     String text =
         "job %s has no target to %s now"
             .formatted(job.jobId(), action.name().toLowerCase(Locale.ROOT));
-    if (RuleRetry.isWanted(state(), job)) {
+    if (ReplicationRetryRules.isWanted(state(), job)) {
       return RefusedException.conflict("jobId", text)
           .remedy("it was cancelled, so run", "job retry", job.jobId());
     }
@@ -156,7 +164,7 @@ public record JobControl(DecisionContext context) implements Decider {
   /** A resume or retry must pass the same checks as a new copy. */
   private void requireAdmitted(CopyJob job, List<TargetCopy> targets) {
     for (TargetCopy target : targets) {
-      Optional<TargetRights.Loss> loss = rights().loss(target);
+      Optional<TargetRights.MissingRight> loss = rights().missingRight(target);
       if (loss.isPresent()) {
         throw RefusedException.conflict(
             "jobId",
@@ -202,10 +210,12 @@ public record JobControl(DecisionContext context) implements Decider {
     TargetState waiting = new TargetState.Waiting(now());
     lifecycle()
         .move(
-            target.nextRound(snapshots, waiting).withHop(Hubs.hop(state(), job, target.region())),
+            target
+                .nextRound(snapshots, waiting)
+                .withHop(HubRouting.hop(state(), job, target.region())),
             waiting);
     lifecycle().evaluateJob(job.jobId());
-    changes().direct(job.jobId());
+    changes().sendDirectives(job.jobId());
   }
 
   /** Returns the snapshot that a job tried to repair, if no other job has tried since then. */

@@ -5,7 +5,7 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.CopyPlan;
 import io.sealift.coordinator.rules.CopyRules;
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Hold;
@@ -31,9 +31,9 @@ import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +70,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     lifecycle().evaluateJob(job.jobId());
     if (job.maxBytesPerSecond().isPresent()) {
       // Without directives, agents would copy without a rate limit.
-      changes().direct(job.jobId());
+      changes().sendDirectives(job.jobId());
     }
     return job;
   }
@@ -95,14 +95,14 @@ public record JobFactory(DecisionContext context) implements Decider {
             wanted.transfer(),
             Optional.empty());
     changes().put(target);
-    changes().tell(events().target(state(), target, plan.bytes()));
+    changes().emit(events().target(state(), target, plan.bytes()));
   }
 
   /**
    * Creates the job that repairs a snapshot. Its target has no image, so a failure leaves the
    * images as they are.
    */
-  public CopyJobId repair(Snapshot broken, Snapshot source, Transfer transfer) {
+  public CopyJobId repair(Snapshot broken, Snapshot source, TransferMode transfer) {
     CopyJobId id = newJobId();
     CopyJob job =
         new CopyJob(
@@ -126,7 +126,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 .map(Image::version)
                 .findFirst());
     changes().put(job);
-    changes().tell(events().accepted(job, Optional.empty()));
+    changes().emit(events().accepted(job, Optional.empty()));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
     addTarget(
         job,
@@ -145,7 +145,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 job,
                 broken.region(),
                 broken.name(),
-                Content.of(broken),
+                SnapshotContent.of(broken),
                 broken.keyReference(),
                 Optional.of(source))),
         source.committed().orElseThrow().plainBytes());
@@ -190,13 +190,15 @@ public record JobFactory(DecisionContext context) implements Decider {
                 1,
                 now(),
                 target.transfer(),
-                Hubs.hop(state(), job, target.region())));
+                HubRouting.hop(state(), job, target.region())));
   }
 
-  /** Deletes a failed or lost image that a new one replaces, unless a linked disk still needs it. */
+  /**
+   * Deletes a failed or lost image that a new one replaces, unless a linked disk still needs it.
+   */
   void replace(Image vacant) {
     if (Hold.on(state(), vacant.imageId()).isEmpty()) {
-      new ImageRemoval(context).delete(vacant, CatalogCommand.Retention.DELETE);
+      new ImageRemoval(context).delete(vacant, CatalogCommand.SnapshotRetention.DELETE);
     }
   }
 
@@ -205,7 +207,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     Traits traits = ImageProfile.of(state(), source.imageId()).traits().ofCopy();
     Image.Source origin = new Image.Source(source.region(), source.imageId());
     Image image = addImage(job, target, traits, disks, Optional.of(origin));
-    ledger().enteredAsCopy(image, source);
+    ledger().copyAdded(image, source);
     return image.imageId();
   }
 
@@ -260,7 +262,12 @@ public record JobFactory(DecisionContext context) implements Decider {
     for (Snapshot source : sources) {
       made.add(
           addSnapshot(
-              job, region, source.name(), Content.of(source), keyReference, Optional.of(source)));
+              job,
+              region,
+              source.name(),
+              SnapshotContent.of(source),
+              keyReference,
+              Optional.of(source)));
     }
     return made;
   }
@@ -270,14 +277,14 @@ public record JobFactory(DecisionContext context) implements Decider {
    *
    * @param origin the first snapshot that had this content; empty for new content
    */
-  record Content(
+  record SnapshotContent(
       SnapshotGeometry geometry,
       DiskDigest digest,
       Optional<DiskSketch> sketch,
       boolean compressed,
       Optional<SnapshotId> origin) {
-    static Content of(Snapshot other) {
-      return new Content(
+    static SnapshotContent of(Snapshot other) {
+      return new SnapshotContent(
           other.geometry(),
           other.digest(),
           other.sketch(),
@@ -290,7 +297,7 @@ public record JobFactory(DecisionContext context) implements Decider {
       CopyJob job,
       RegionId region,
       String name,
-      Content content,
+      SnapshotContent content,
       KeyReference key,
       Optional<Snapshot> source) {
     SnapshotId id = new SnapshotId(SnapshotId.PREFIX + ids().next());
@@ -320,26 +327,27 @@ public record JobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the job of an earlier request with this token. 
- *
- * @throws RefusedException with {@code TOKEN_REUSED} if that request had other parameters
+   * Returns the job of an earlier request with this token.
+   *
+   * @throws RefusedException with {@code TOKEN_REUSED} if that request had other parameters
    */
-  public Optional<CopyJobId> accepted(AccountId account, String token, Object request) {
+  public Optional<CopyJobId> findByToken(AccountId account, String token, Object request) {
     Optional<AcceptedRequest> before =
         state().find(AcceptedRequest.class, AcceptedRequest.key(account, FieldRules.token(token)));
     if (before.isPresent() && !before.get().fingerprint().equals(RequestFingerprint.of(request))) {
-      throw new RefusedException(Reason.TOKEN_REUSED, "requestToken", before.get().jobId());
+      throw new RefusedException(RefusalReason.TOKEN_REUSED, "requestToken", before.get().jobId());
     }
     return before.map(AcceptedRequest::jobId);
   }
 
   void accept(CopyJob job, Object request, Optional<ImageDigest> digest) {
     changes().put(job);
-    remember(job.account(), job.requestToken(), job.jobId(), request);
-    changes().tell(events().accepted(job, digest));
+    rememberToken(job.account(), job.requestToken(), job.jobId(), request);
+    changes().emit(events().accepted(job, digest));
   }
 
-  public void remember(AccountId account, RequestToken token, CopyJobId jobId, Object request) {
+  public void rememberToken(
+      AccountId account, RequestToken token, CopyJobId jobId, Object request) {
     changes()
         .put(
             new AcceptedRequest(

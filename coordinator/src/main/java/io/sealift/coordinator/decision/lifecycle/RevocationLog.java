@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Revocations.Kind;
@@ -13,7 +13,10 @@ import io.sealift.security.signature.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** Records revoked access keys, ended shares and withdrawn versions in the {@link Revocations}, so that no restore forgets them. */
+/**
+ * Records revoked access keys, ended shares and withdrawn versions in the {@link Revocations}, so
+ * that no restore forgets them.
+ */
 public record RevocationLog(DecisionContext context) implements Decider {
   /** Notes that an access key was disabled or deleted, or that it was enabled again. */
   public void accessKey(String id, boolean revoked) {
@@ -25,9 +28,12 @@ public record RevocationLog(DecisionContext context) implements Decider {
     note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
   }
 
-  /** Records that a version was withdrawn, or that its withdrawal ends. The version must be in the withdrawn state during the call. */
+  /**
+   * Records that a version was withdrawn, or that its withdrawal ends. The version must be in the
+   * withdrawn state during the call.
+   */
   public void version(VersionId id, boolean revoked) {
-    for (NameRecord.Withdrawn withdrawn : NameRecord.of(state(), id.nameId()).withdrawn()) {
+    for (NameRecord.WithdrawnBuild withdrawn : NameRecord.of(state(), id.nameId()).withdrawn()) {
       if (withdrawn.number() == id.number()) {
         // Always hashes version number 1, because a withdrawal covers the build under any number.
         byte[] statement =
@@ -49,15 +55,15 @@ public record RevocationLog(DecisionContext context) implements Decider {
   /**
    * Gives a revocation a new stamp, so that it wins over every entry that a site may still show.
    */
-  public void renew(Optional<NameId> name, Revocations.Entry entry) {
+  public void renew(Optional<ImageNameId> name, Revocations.Entry entry) {
     note(name, entry.kind(), entry.id(), entry.build(), true);
   }
 
   private void note(
-      Optional<NameId> name,
+      Optional<ImageNameId> name,
       Kind kind,
       String id,
-      Optional<NameRecord.Withdrawn> build,
+      Optional<NameRecord.WithdrawnBuild> build,
       boolean revoked) {
     Revocations list = Revocations.of(state(), name);
     if (revoked || list.find(kind, id).isPresent()) {
@@ -70,7 +76,8 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a stamp that is later than all in the list. It is based on the wall clock, so that a head office that was rolled back does not reuse stamps.
+   * Returns a stamp that is later than all in the list. It is based on the wall clock, so that a
+   * head office that was rolled back does not reuse stamps.
    */
   private DecisionStamp nextStamp(Revocations list) {
     DecisionStamp byClock =

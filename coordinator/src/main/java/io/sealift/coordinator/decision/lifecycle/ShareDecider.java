@@ -6,12 +6,12 @@ import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.ImageReference;
 import io.sealift.coordinator.rules.ImageRules;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.RefusedException;
@@ -34,7 +34,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   private String change(ImageReference reference, NameCommand.ChangeShares command) {
-    NamedVersions named = new NamedVersions(state(), reference.named().id());
+    ImageVersions named = new ImageVersions(state(), reference.named().id());
     AccountId owner = named.id().account();
     command.remove().forEach(name -> ImageRules.receiver(state(), owner, "removeAccounts", name));
     if (reference.image().isPresent()) {
@@ -51,7 +51,8 @@ public record ShareDecider(DecisionContext context) implements Decider {
       if (add(subject, owner, name)) {
         images.forEach(
             image ->
-                ImageRules.requireFewShares(policy().catalog(), state().shares().of(image).size()));
+                ImageRules.requireWithinShareLimit(
+                    policy().catalog(), state().shares().of(image).size()));
       }
     }
     return version.map(VersionId::toString).orElse(named.id().name());
@@ -77,13 +78,13 @@ public record ShareDecider(DecisionContext context) implements Decider {
    * Adds and removes the shares of one image, and returns the image's id. A request that names no
    * account changes nothing, in any state of the image.
    *
-   * @throws RefusedException if {@link ImageRules#toShare} refuses the request
+   * @throws RefusedException if {@link ImageRules#checkShare} refuses the request
    */
   public String changeImage(AccountId owner, CatalogCommand.ShareImage request) {
-    Image image = ImageRules.toShare(state(), policy().catalog(), owner, request);
+    Image image = ImageRules.checkShare(state(), policy().catalog(), owner, request);
     Subject subject = Subject.of(image.imageId());
-    ImageRules.first(request.remove()).forEach(name -> remove(subject, name));
-    ImageRules.first(request.add()).forEach(name -> add(subject, owner, name));
+    ImageRules.limitToOneCall(request.remove()).forEach(name -> remove(subject, name));
+    ImageRules.limitToOneCall(request.add()).forEach(name -> add(subject, owner, name));
     return image.imageId().value();
   }
 
@@ -103,7 +104,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
       return false;
     }
     changes().put(share);
-    changes().tell(events().share("added", state(), share));
+    changes().emit(events().share("added", state(), share));
     return true;
   }
 
@@ -126,7 +127,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
    * Ends those shares of a name that no longer cover any image. No list shows them, and they would
    * cover a later image of the same name.
    */
-  void endUnused(NameId nameId) {
+  void endUnused(ImageNameId nameId) {
     Share.withSuspended(state(), Subject.of(nameId)).stream()
         .filter(share -> state().names().coveredBy(share.subject()).findAny().isEmpty())
         .forEach(this::end);
@@ -143,7 +144,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   /** Ends a share, also a suspended one. */
   public void end(Share share) {
     changes().remove(share.key());
-    changes().remove(new Suspended.OfShare(share).key());
-    changes().tell(events().share("removed", state(), share));
+    changes().remove(new SuspendedRight.SuspendedShare(share).key());
+    changes().emit(events().share("removed", state(), share));
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * uses the snapshot follows from its disks. All such changes are made here.
  */
 public record SnapshotHealth(DecisionContext context) implements Decider {
-  public void intact(Snapshot snapshot) {
+  public void markIntact(Snapshot snapshot) {
     put(snapshot.available());
     if (snapshot.status() == Snapshot.Status.DAMAGED) {
-      changes().tell(events().snapshot("intact", state(), snapshot, Map.of()));
+      changes().emit(events().snapshot("intact", state(), snapshot, Map.of()));
       cured(snapshot.snapshotId());
     }
     if (Repair.running(state(), snapshot).isEmpty()) {
@@ -34,10 +34,10 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
    *
    * @param reason one line for users
    */
-  public void damaged(Snapshot snapshot, String reason) {
+  public void markDamaged(Snapshot snapshot, String reason) {
     put(snapshot.damaged(snapshot.damage().orElse(new Snapshot.Damage(reason, now()))));
     if (snapshot.status() != Snapshot.Status.DAMAGED) {
-      changes().tell(events().snapshot("damaged", state(), snapshot, Map.of("reason", reason)));
+      changes().emit(events().snapshot("damaged", state(), snapshot, Map.of("reason", reason)));
     }
   }
 
@@ -45,7 +45,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   void repaired(Snapshot broken, Snapshot made) {
     SnapshotId id = made.snapshotId();
     changes()
-        .tell(
+        .emit(
             events()
                 .snapshot(
                     "repaired",
@@ -61,16 +61,16 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes the {@link Mismatch} reports about a snapshot that is healthy again. They include those
-   * about the image's other disks, because a failed task does not always name one disk.
+   * Removes the {@link DigestMismatch} reports about a snapshot that is healthy again. They include
+   * those about the image's other disks, because a failed task does not always name one disk.
    */
   private void cured(SnapshotId id) {
     Stream.concat(Stream.of(id), imagesOf(id).stream().flatMap(image -> image.snapshots().stream()))
-        .flatMap(disk -> Mismatch.of(state(), disk).stream())
+        .flatMap(disk -> DigestMismatch.of(state(), disk).stream())
         .forEach(report -> changes().remove(report.key()));
   }
 
-  public void lost(Snapshot snapshot) {
+  public void markLost(Snapshot snapshot) {
     put(snapshot.lost());
   }
 
@@ -82,13 +82,13 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     for (Image image : imagesOf(old)) {
       List<SnapshotId> disks =
           image.snapshots().stream().map(id -> id.equals(old) ? replacement : id).toList();
-      follow(image.withSnapshots(disks));
+      updateImageStatus(image.withSnapshots(disks));
     }
   }
 
   private void put(Snapshot snapshot) {
-    changes().ensure(snapshot);
-    imagesOf(snapshot.snapshotId()).forEach(this::follow);
+    changes().putIfChanged(snapshot);
+    imagesOf(snapshot.snapshotId()).forEach(this::updateImageStatus);
   }
 
   /**
@@ -101,7 +101,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /** Journals a finished image with the status of its worst disk. */
-  public void follow(Image image) {
+  public void updateImageStatus(Image image) {
     List<Snapshot.Status> disks =
         image.snapshots().stream()
             .map(id -> state().snapshot(id).map(Snapshot::status).orElse(Snapshot.Status.LOST))
@@ -112,7 +112,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     } else if (disks.contains(Snapshot.Status.DAMAGED)) {
       status = ImageStatus.DAMAGED;
     }
-    changes().ensure(image.withStatus(status));
+    changes().putIfChanged(image.withStatus(status));
     if (image.status() == ImageStatus.LOST && status != ImageStatus.LOST) {
       changes().renewRights(image);
     }

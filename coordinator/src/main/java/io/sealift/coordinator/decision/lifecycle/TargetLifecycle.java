@@ -3,9 +3,9 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Garbage;
-import io.sealift.coordinator.state.Mismatch;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Restore;
@@ -42,7 +42,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       create(target);
     } else {
       move(target, new TargetState.Preflight(now()));
-      start(target.id(), new CopyTask.Prepare());
+      startTask(target.id(), new CopyTask.Prepare());
     }
     imageStatus(target, ImageStatus.CREATING);
   }
@@ -52,7 +52,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     TargetCopy creating = move(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
       // The number of agents that share the limit may have changed while the target waited.
-      changes().direct(target.jobId());
+      changes().sendDirectives(target.jobId());
     }
     commitIfComplete(creating);
   }
@@ -82,9 +82,9 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       return;
     }
     if (target.state() instanceof TargetState.Preflight) {
-      start(target.id(), new CopyTask.Prepare());
+      startTask(target.id(), new CopyTask.Prepare());
     } else if (target.state() instanceof TargetState.Committing) {
-      start(target.id(), new CopyTask.Commit());
+      startTask(target.id(), new CopyTask.Commit());
     } else {
       commitIfComplete(target);
     }
@@ -102,7 +102,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   private boolean isHeld(TargetCopy target) {
-    return Restore.holds(state(), target.region());
+    return Restore.awaitsComparison(state(), target.region());
   }
 
   /**
@@ -142,11 +142,11 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
         target,
         new TargetState.Available(now(), state().segments().transferredBytes(target.snapshots())));
     imageStatus(target, ImageStatus.AVAILABLE);
-    target.image(state()).ifPresent(ledger()::finished);
-    new Rebuilding(context).finished(target);
+    target.image(state()).ifPresent(ledger()::imageFinished);
+    new RebuildScheduler(context).finished(target);
     if (target.imported()) {
-      target.image(state()).ifPresent(new ImportJobs(context)::finished);
-      new TargetSources(context).imported(target);
+      target.image(state()).ifPresent(new ImportJobFactory(context)::finished);
+      new SourceFailover(context).imported(target);
     }
     for (SnapshotId id : target.snapshots()) {
       Snapshot made = state().snapshot(id).orElseThrow();
@@ -161,9 +161,10 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   private void swap(Snapshot broken, Snapshot made) {
     health().repaired(broken, made);
     discard(broken.region(), broken.snapshotId());
-    new TargetSources(context).replaced(broken.snapshotId());
+    new SourceFailover(context).replaced(broken.snapshotId());
     // discard keeps the files of a lost snapshot, but after the repair they are no longer needed.
-    changes().ensure(new Garbage(broken.region(), broken.snapshotId(), false));
+    changes()
+        .putIfChanged(new PendingSnapshotDeletion(broken.region(), broken.snapshotId(), false));
   }
 
   /**
@@ -173,12 +174,12 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void fail(TargetCopy target, FailureCode code, String reason) {
     if (!isHeld(target)) {
-      giveUp(target, code, reason);
+      failNow(target, code, reason);
     }
   }
 
   /** Fails a target, even if its region still awaits its comparison after a restore. */
-  public void giveUp(TargetCopy target, FailureCode code, String reason) {
+  public void failNow(TargetCopy target, FailureCode code, String reason) {
     end(target, new TargetState.CreateFailed(now(), code, reason, bytesDone(target)));
     target
         .image(state())
@@ -213,19 +214,19 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   public void cancel(Operation operation) {
     changes().put(operation.cancelled(now()));
     dropTasks(new TargetId(operation.operationId(), operation.region()));
-    changes().direct(operation.operationId());
+    changes().sendDirectives(operation.operationId());
   }
 
   /** Stops handing out work. Agents hand back the tasks that they hold. */
   void pause(TargetCopy target) {
     dropTasks(target.id());
     move(target, new TargetState.Paused(now()));
-    changes().direct(target.jobId());
+    changes().sendDirectives(target.jobId());
   }
 
   public void resume(TargetCopy target) {
     move(target, new TargetState.Waiting(now()));
-    changes().direct(target.jobId());
+    changes().sendDirectives(target.jobId());
   }
 
   private void end(TargetCopy target, TargetState end) {
@@ -235,14 +236,14 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     move(target, end);
     for (SnapshotId id : target.snapshots()) {
       discard(target.region(), id);
-      if (isUnfinished && state().find(Garbage.key(id)).isPresent()) {
-        changes().put(new Garbage(target.region(), id, true));
+      if (isUnfinished && state().find(PendingSnapshotDeletion.key(id)).isPresent()) {
+        changes().put(new PendingSnapshotDeletion(target.region(), id, true));
       }
     }
-    changes().direct(target.jobId());
+    changes().sendDirectives(target.jobId());
   }
 
-  public void forget(ImageId imageId) {
+  public void removeImage(ImageId imageId) {
     new ImageRemoval(context).forget(imageId);
   }
 
@@ -258,7 +259,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
         .flatMap(snapshot -> Repair.running(state(), snapshot))
         .ifPresent(this::cancel);
     changes().remove(Repair.KIND + snapshotId);
-    Mismatch.of(state(), snapshotId).forEach(report -> changes().remove(report.key()));
+    DigestMismatch.of(state(), snapshotId).forEach(report -> changes().remove(report.key()));
     boolean keepsFiles =
         state()
             .snapshot(snapshotId)
@@ -266,13 +267,13 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
                 snapshot ->
                     snapshot.isLost()
                         || (snapshot.status() == Snapshot.Status.CREATING
-                            && Restore.holds(state(), region)))
+                            && Restore.awaitsComparison(state(), region)))
             .isPresent();
     removeSegments(snapshotId);
     changes().remove(Snapshot.KIND + snapshotId);
     changes().remove(SnapshotProfile.KIND + snapshotId);
     if (!keepsFiles) {
-      changes().put(new Garbage(region, snapshotId, false));
+      changes().put(new PendingSnapshotDeletion(region, snapshotId, false));
     }
   }
 
@@ -294,19 +295,19 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     TargetCopy moved = target.withState(to);
     changes().put(moved);
     changes()
-        .tell(events().target(state(), moved, state().segments().plainBytes(moved.snapshots())));
+        .emit(events().target(state(), moved, state().segments().plainBytes(moved.snapshots())));
     return moved;
   }
 
   /** Journals a new operation. Its region's agents get it at once, unless it waits in the queue. */
-  public void operate(Operation operation) {
+  public void startOperation(Operation operation) {
     changes().put(operation);
     if (!operation.readsImage()) {
-      start(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
+      startTask(new TargetId(operation.operationId(), operation.region()), new CopyTask.Operate());
     }
   }
 
-  public void start(TargetId id, CopyTask.Work work) {
+  public void startTask(TargetId id, CopyTask.Work work) {
     changes()
         .dispatch(
             new CopyTask(
@@ -357,7 +358,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     } else {
       CopyJob ended = job.withState(outcome).withFinishedAt(Optional.of(now()));
       changes().put(ended);
-      changes().tell(events().ended(ended, ended.digest(state())));
+      changes().emit(events().ended(ended, ended.digest(state())));
 
       job.request(state()).ifPresent(request -> changes().put(request.withAt(engineTime())));
     }

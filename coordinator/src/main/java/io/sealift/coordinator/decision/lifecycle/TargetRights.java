@@ -5,13 +5,13 @@ import io.sealift.coordinator.rules.KeyDisplayNames;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SourceOverride;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.index.ReferenceIndex;
@@ -33,15 +33,15 @@ import java.util.stream.Stream;
  */
 public record TargetRights(ClusterState state, CatalogPolicy policy) {
   /** The reason why a target must not continue. */
-  public record Loss(FailureCode code, String reason) {}
+  public record MissingRight(FailureCode code, String reason) {}
 
   /**
    * Ends the targets and verifications that have lost a right they need.
    *
    * @param weakened the entities that lost a right, as they were before
    */
-  public void endLost(TargetLifecycle lifecycle, List<Entity> weakened) {
-    int unused = endLost(lifecycle, weakened.stream().flatMap(this::affected));
+  public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> weakened) {
+    int unused = failUnauthorized(lifecycle, weakened.stream().flatMap(this::affected));
     for (Entity entity : weakened) {
       if (entity instanceof Account account && isDisabled(account.accountId())) {
         state
@@ -55,14 +55,14 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
   }
 
   /** Ends the targets that need this key and must not use it any more. Returns their number. */
-  public int endLost(TargetLifecycle lifecycle, KeyReference key) {
-    return endLost(lifecycle, state.references().targetsOf(key));
+  public int failUnauthorized(TargetLifecycle lifecycle, KeyReference key) {
+    return failUnauthorized(lifecycle, state.references().targetsOf(key));
   }
 
-  private int endLost(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
+  private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
     int ended = 0;
     for (TargetCopy target : targets.distinct().toList()) {
-      Optional<Loss> loss = loss(target);
+      Optional<MissingRight> loss = missingRight(target);
       if (loss.isPresent()) {
         lifecycle.fail(target, loss.get().code(), loss.get().reason());
         ended++;
@@ -90,27 +90,32 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
   }
 
   /** Returns the first missing right, or empty if the target may continue. */
-  public Optional<Loss> loss(TargetCopy target) {
+  public Optional<MissingRight> missingRight(TargetCopy target) {
     CopyJob job = state.job(target.jobId()).orElseThrow();
     if (!state.regions().contains(target.region())) {
       return Optional.of(
-          new Loss(FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
+          new MissingRight(
+              FailureCode.REGION_REMOVED, "region %s was removed".formatted(target.region())));
     }
     // A repair needs no rights of the account, because it only restores data that the account
     // already has.
     boolean isRepair = job.kind() == JobKind.REPAIR;
-    Stream<Optional<Loss>> losses =
+    Stream<Optional<MissingRight>> losses =
         Stream.of(
             isRepair ? Optional.empty() : ofAccount(target.account()),
             ofKey(target.account(), target.keyReference()),
             isRepair ? Optional.empty() : ofEncryption(target, job),
-            target.hubCopy().map(Hop.HubCopy::disks).orElse(job.sourceSnapshots()).stream()
+            target
+                .hubCopy()
+                .map(SourceOverride.HubCopy::disks)
+                .orElse(job.sourceSnapshots())
+                .stream()
                 .flatMap(source -> ofSource(target, job, source).stream())
                 .findFirst());
     return losses.flatMap(Optional::stream).findFirst();
   }
 
-  private Optional<Loss> ofAccount(AccountId account) {
+  private Optional<MissingRight> ofAccount(AccountId account) {
     return isDisabled(account)
         ? lost("account %s is disabled: it has no enabled access key".formatted(account))
         : Optional.empty();
@@ -125,32 +130,32 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
 
   /** The jobs of an account continue while its keys wait for the confirmation of a restore. */
   private boolean mayWork(Account.StoredAccessKey key) {
-    return key.enabled() || state.find(Suspended.AccessKey.key(key.id())).isPresent();
+    return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
   }
 
   /** Returns why the account cannot encrypt new data with this key. */
-  public Optional<Loss> ofKey(AccountId account, KeyReference reference) {
+  public Optional<MissingRight> ofKey(AccountId account, KeyReference reference) {
     if (!reference.isCustomerKey()) {
       return Optional.empty();
     }
     Optional<RegionKey> key = state.key(reference);
     if (key.isEmpty()) {
-      return Optional.of(new Loss(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
+      return Optional.of(new MissingRight(FailureCode.KEY_NOT_FOUND, "no such key: " + reference));
     }
     return key.get().description().owner().equals(Optional.of(account))
         ? ofUnusableKey(reference, true)
         : Optional.of(
-            new Loss(
+            new MissingRight(
                 FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
   }
 
   /** Returns why the key is unusable, if it is. The text has its alias only for its owner. */
-  private Optional<Loss> ofUnusableKey(KeyReference reference, boolean isOwn) {
+  private Optional<MissingRight> ofUnusableKey(KeyReference reference, boolean isOwn) {
     return state
         .unusable(reference)
         .map(
             key ->
-                new Loss(
+                new MissingRight(
                     key.failure().orElseThrow(),
                     "key %s is %s"
                         .formatted(
@@ -162,7 +167,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
    * Applies the rule of regions that require encryption. A snapshot created from a disk in the same
    * region is exempt: it keeps its key.
    */
-  private Optional<Loss> ofEncryption(TargetCopy target, CopyJob job) {
+  private Optional<MissingRight> ofEncryption(TargetCopy target, CopyJob job) {
     RegionId region = target.region();
     boolean isPlainCopy =
         target.keyReference().equals(KeyReference.DEFAULT)
@@ -172,16 +177,18 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
         : Optional.empty();
   }
 
-  private Optional<Loss> ofSource(TargetCopy target, CopyJob job, SnapshotId id) {
+  private Optional<MissingRight> ofSource(TargetCopy target, CopyJob job, SnapshotId id) {
     Optional<Snapshot> source = state.snapshot(id).filter(found -> !found.isLost());
     if (source.isEmpty()) {
       return Optional.of(
-          new Loss(FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
+          new MissingRight(
+              FailureCode.SOURCE_GONE, "source snapshot %s no longer exists".formatted(id)));
     }
     // A damaged source can serve a repair, which needs only the blocks that its own snapshot lacks.
     if (source.get().status() == Snapshot.Status.DAMAGED && job.kind() != JobKind.REPAIR) {
       return Optional.of(
-          new Loss(FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
+          new MissingRight(
+              FailureCode.SOURCE_CORRUPT, "source snapshot %s is damaged".formatted(id)));
     }
     if (!source.get().account().equals(target.account()) && !isShared(target, job, id)) {
       return lost("the source is no longer shared with account " + target.account());
@@ -198,7 +205,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
         .isPresent();
   }
 
-  private static Optional<Loss> lost(String reason) {
-    return Optional.of(new Loss(FailureCode.RIGHT_WITHDRAWN, reason));
+  private static Optional<MissingRight> lost(String reason) {
+    return Optional.of(new MissingRight(FailureCode.RIGHT_WITHDRAWN, reason));
   }
 }

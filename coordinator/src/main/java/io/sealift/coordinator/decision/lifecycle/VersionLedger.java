@@ -6,13 +6,13 @@ import static io.sealift.coordinator.state.Webhook.EventType.VERSION_WITHDRAWN;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.rules.SignatureRules;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.Webhook;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.security.publisher.PublisherSignature;
 import java.time.Instant;
@@ -30,12 +30,12 @@ public record VersionLedger(DecisionContext context) implements Decider {
    * Creates the record of the image's version, if the version is new. Must be called after the
    * image was added to the state. Under a replication rule, a new version waits for its release.
    */
-  public void entered(Image image) {
-    entered(image, Optional.empty(), Optional.empty(), Optional.empty());
+  public void imageAdded(Image image) {
+    imageAdded(image, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Like {@link #entered(Image)}, with the facts of the version's import. */
-  public void entered(
+  /** Like {@link #imageAdded(Image)}, with the facts of the version's import. */
+  public void imageAdded(
       Image image,
       Optional<String> label,
       Optional<ImportedFrom> importedFrom,
@@ -71,10 +71,10 @@ public record VersionLedger(DecisionContext context) implements Decider {
    * A copy inherits the imported file's checksum only within an account. Otherwise another account
    * could make an import skip its download.
    */
-  void enteredAsCopy(Image image, Image source) {
+  void copyAdded(Image image, Image source) {
     Version of = Version.of(state(), source.version());
     boolean isOwn = source.account().equals(image.account());
-    entered(
+    imageAdded(
         image,
         of.label(),
         isOwn ? of.importedFrom() : Optional.empty(),
@@ -84,7 +84,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   /** Adds a signature that was checked for this version, if the version has room for it. */
   public void sign(VersionId id, PublisherSignature signature) {
     Version version = Version.of(state(), id);
-    new SignatureRules(new NamedVersions(state(), id.nameId()))
+    new SignatureRules(new ImageVersions(state(), id.nameId()))
         .adding(version, signature)
         .filter(signed -> !signed.equals(version))
         .ifPresent(changes()::put);
@@ -94,9 +94,9 @@ public record VersionLedger(DecisionContext context) implements Decider {
    * Updates the version after one of its images is finished. Without a replication rule, a version
    * is released when its first image becomes available.
    */
-  public void finished(Image image) {
+  public void imageFinished(Image image) {
     VersionId id = image.version();
-    if (new NamedVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
+    if (new ImageVersions(state(), id.nameId()).images(id).filter(Image::isFinished).count() != 1) {
       return;
     }
     keepWithdrawn(id);
@@ -115,27 +115,27 @@ public record VersionLedger(DecisionContext context) implements Decider {
    */
   public void keepWithdrawn(VersionId id) {
     NameRecord record = NameRecord.of(state(), id.nameId());
-    if (new NamedVersions(state(), id.nameId())
+    if (new ImageVersions(state(), id.nameId())
         .builds(id)
         .flatMap(record::withdrawnAs)
         .findAny()
         .isPresent()) {
-      move(Version.of(state(), id), Status.WITHDRAWN);
+      changeStatus(Version.of(state(), id), Status.WITHDRAWN);
     }
   }
 
   /** Updates a version after an image was removed from it. A version ends with its last image. */
-  public void left(Image image) {
+  public void imageRemoved(Image image) {
     VersionId id = image.version();
     countDeletion(image);
     if (!state().names().images(id).isEmpty()) {
-      existedAt(id, image.createdAt());
+      keepCreationTime(id, image.createdAt());
       return;
     }
     Version version = Version.of(state(), id);
     changes().remove(version.key());
     new ShareDecider(context).endUnused(id.nameId());
-    NamedVersions named = new NamedVersions(state(), id.nameId());
+    ImageVersions named = new ImageVersions(state(), id.nameId());
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().names().numbers(id.nameId()).findAny().isEmpty();
       NameRecord record = NameRecord.of(state(), id.nameId());
@@ -156,7 +156,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     } else {
       changes().remove(NameRecord.KIND + id.nameId());
     }
-    if (!image.isBeingMade()) {
+    if (!image.isBeingCreated()) {
       tell("deleted", version, Optional.of(image));
     }
   }
@@ -165,11 +165,11 @@ public record VersionLedger(DecisionContext context) implements Decider {
    * Stores a version's creation time if all its images are younger, for example because the oldest
    * image was deleted or copied again.
    */
-  public void existedAt(VersionId id, Instant time) {
+  public void keepCreationTime(VersionId id, Instant time) {
     Version version = Version.of(state(), id);
     Instant first = version.createdAt().filter(time::isAfter).orElse(time);
     boolean isOlder =
-        new NamedVersions(state(), id.nameId())
+        new ImageVersions(state(), id.nameId())
             .images(id)
             .map(Image::createdAt)
             .allMatch(first::isBefore);
@@ -180,7 +180,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /** Changes a version's status. Emits an event when a version is ready, released or withdrawn. */
-  public void move(Version version, Status to) {
+  public void changeStatus(Version version, Status to) {
     if (version.has(to)) {
       return;
     }
@@ -189,7 +189,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (to == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       noteWithdrawal(version.id());
     }
-    NamedVersions named = new NamedVersions(state(), version.id().nameId());
+    ImageVersions named = new ImageVersions(state(), version.id().nameId());
     boolean isReleased = named.isReleased(moved);
     if (isReleased) {
       countRelease(version.id());
@@ -209,7 +209,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
         record.withWithdrawn(
             id.number(),
             isWithdrawn
-                ? new NamedVersions(state(), id.nameId()).claimedBuilds(id)
+                ? new ImageVersions(state(), id.nameId()).claimedBuilds(id)
                 : Stream.empty());
     if (!next.equals(record)) {
       changes().put(next.afterDecision(now(), 0));
@@ -244,18 +244,18 @@ public record VersionLedger(DecisionContext context) implements Decider {
     Version version = Version.of(state(), image.version());
     if (image.isFinished()
         && !version.has(Status.WITHDRAWN)
-        && !new NamedVersions(state(), version.id().nameId()).isFinished(version)
+        && !new ImageVersions(state(), version.id().nameId()).isFinished(version)
         && isAfterLatest(version.id())) {
       count(version.id().nameId(), version.number());
     }
   }
 
   private boolean isAfterLatest(VersionId id) {
-    return new NamedVersions(state(), id.nameId()).latest().map(Version::number).orElse(0)
+    return new ImageVersions(state(), id.nameId()).latest().map(Version::number).orElse(0)
         < id.number();
   }
 
-  private void count(NameId id, int takenBack) {
+  private void count(ImageNameId id, int takenBack) {
     changes().put(NameRecord.of(state(), id).afterDecision(now(), takenBack));
   }
 
@@ -271,7 +271,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   private void tell(String change, Version version, Optional<Image> lastImage) {
-    NamedVersions named = new NamedVersions(state(), version.id().nameId());
-    changes().tell(events().version(change, named, version, lastImage));
+    ImageVersions named = new ImageVersions(state(), version.id().nameId());
+    changes().emit(events().version(change, named, version, lastImage));
   }
 }

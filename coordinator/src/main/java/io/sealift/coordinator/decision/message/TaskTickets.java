@@ -40,7 +40,7 @@ public record TaskTickets(Function<TransferTicket, String> signer, Instant now, 
       CopyTask task,
       SourceSnapshot source,
       int segment,
-      Optional<TransferTicket.Older> older,
+      Optional<TransferTicket.PatchBase> older,
       Duration takes) {
     int first = segment / RANGE * RANGE;
     return signer.apply(

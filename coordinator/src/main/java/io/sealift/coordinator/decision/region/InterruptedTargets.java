@@ -34,11 +34,11 @@ record InterruptedTargets(DecisionContext context) implements Decider {
                 disk ->
                     disk.committed().isPresent() && !missing.equals(Optional.of(disk.snapshotId())))
             .toList();
-    lifecycle().giveUp(target, code, reason);
+    lifecycle().failNow(target, code, reason);
     if (!finished.isEmpty()) {
       disks.forEach(
           disk -> changes().put(finished.contains(disk) ? disk.available() : disk.lost()));
-      target.image(state).ifPresent(health()::follow);
+      target.image(state).ifPresent(health()::updateImageStatus);
     }
   }
 }

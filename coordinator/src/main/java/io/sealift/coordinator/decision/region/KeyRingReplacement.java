@@ -2,17 +2,17 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.decision.key.KeyReports;
-import io.sealift.coordinator.decision.key.NeededKeys;
+import io.sealift.coordinator.decision.key.KeyReportDecider;
+import io.sealift.coordinator.decision.key.MissingKeyTracker;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Operation.Effect;
 import io.sealift.coordinator.state.RegionKey;
-import io.sealift.coordinator.state.StoreKeys;
 import io.sealift.coordinator.state.UnknownStore;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
@@ -50,12 +50,12 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
   String giveUp(AccountId account, RegionId region, Effect effect, boolean whole) {
     ClusterState state = state();
     KeyRingRecord ring = KeyRingRecord.of(state, region);
-    Changes.Mark before = changes().mark();
-    RegionLoss loss = new RegionLoss(context);
-    RegionLoss.Losses losses =
+    Changes.Savepoint before = changes().savepoint();
+    RegionDataLoss loss = new RegionDataLoss(context);
+    RegionDataLoss.LostImages losses =
         loss.lose(
             region,
-            snapshot -> whole || Unusable.lacksKey(state, snapshot),
+            snapshot -> whole || UnusableReason.lacksKey(state, snapshot),
             FailureCode.KEY_NOT_FOUND,
             "a key");
     List<RegionKey> keys =
@@ -63,7 +63,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
             .filter(key -> !key.isDestroyed() && (whole || !key.missingVersions().isEmpty()))
             .toList();
     keys.forEach(key -> giveUp(key, whole));
-    new NeededKeys(changes(), region).giveUp(now());
+    new MissingKeyTracker(changes(), region).giveUp(now());
     changes()
         .put(
             new KeyRingRecord(
@@ -84,7 +84,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
                 keys.stream()
                     .filter(key -> !key.isOfRegion())
                     .flatMap(key -> lines(key, whole, verb))
-                    .limit(RegionLoss.MAX_LINES),
+                    .limit(RegionDataLoss.MAX_LINES),
                 ring.storeKeys().needed().stream().map(needed -> line(needed, verb)),
                 losses.lines(verb))
             .flatMap(Function.identity())
@@ -109,8 +109,8 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
   private void giveUp(RegionKey key, boolean whole) {
     if (isGone(key, whole)) {
       changes().remove(key.key());
-      new NeededKeys(changes(), key.description().region()).gone(key.description().keyId());
-      new KeyReports(context).forgetNames(key.description().keyId());
+      new MissingKeyTracker(changes(), key.description().region()).gone(key.description().keyId());
+      new KeyReportDecider(context).forgetNames(key.description().keyId());
     } else {
       changes().put(key.givenUp());
     }
@@ -130,7 +130,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
             .map(version -> "version %d of %s".formatted(version, line));
   }
 
-  private static String line(StoreKeys.Needed needed, String verb) {
+  private static String line(MissingStoreKeys.NeededKey needed, String verb) {
     return "version %d of key %s %s lost, with the snapshots in the store that name it, such as %s"
         .formatted(needed.version(), needed.keyId(), verb, needed.snapshotId());
   }

@@ -6,25 +6,25 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
-import io.sealift.coordinator.decision.scrub.Scrubs;
+import io.sealift.coordinator.decision.scrub.ScrubScheduler;
 import io.sealift.coordinator.rules.AccountResources;
 import io.sealift.coordinator.rules.CatalogChange;
 import io.sealift.coordinator.rules.FieldRules;
-import io.sealift.coordinator.rules.Hubs;
+import io.sealift.coordinator.rules.HubRouting;
 import io.sealift.coordinator.rules.JoinRules;
-import io.sealift.coordinator.rules.JoinedKeys;
+import io.sealift.coordinator.rules.JoinedMachineKeys;
 import io.sealift.coordinator.rules.RegionRemoval;
 import io.sealift.coordinator.rules.RegionRules;
 import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Follower;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.KeyProfile;
 import io.sealift.coordinator.state.KeyRingRecord;
-import io.sealift.coordinator.state.Mismatch;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.Quota;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.RegionAbsence;
@@ -35,7 +35,7 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
@@ -45,7 +45,7 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.OperationState;
-import io.sealift.protocol.api.Reason;
+import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.RegionChange;
 import java.util.List;
@@ -67,7 +67,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
           RegionRate.KIND,
           RegionTraffic.KIND,
           RegionAbsence.KIND,
-          Suspended.OfRegion.PREFIX);
+          SuspendedRight.SuspendedRegion.PREFIX);
 
   /**
    * Adds the configured regions that the journal has never had, and repeats removals that it has
@@ -86,9 +86,13 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
   }
 
-/** Carries out a command about regions, and returns its outcome.
- * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code INVALID} for bad settings, {@code AGENT_RUNS} if the machine to replace still runs, or {@code CONFLICT} if {@link RegionRemoval} forbids the loss
- */
+  /**
+   * Carries out a command about regions, and returns its outcome.
+   *
+   * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code
+   *     INVALID} for bad settings, {@code AGENT_RUNS} if the machine to replace still runs, or
+   *     {@code CONFLICT} if {@link RegionRemoval} forbids the loss
+   */
   public String decide(AccountId caller, RegionCommand command) {
     new AccountResources(state(), caller).requireAdministrator();
     if (command instanceof RegionCommand.AddRegion add) {
@@ -111,19 +115,20 @@ public record RegionDecider(DecisionContext context) implements Decider {
     set.regions()
         .forEach(
             name -> change(FieldRules.region("region", name, state().regions()), set.change()));
-    Hubs.requireShortRoutes(state());
+    HubRouting.requireShortRoutes(state());
     return String.join(",", set.regions());
   }
 
   /**
-   * Prepares a region for a new machine. The region then takes the first store that an agent offers, as a new one does. The same holds
-   * for its key ring, unless the new machine gets the old one from a backup.
+   * Prepares a region for a new machine. The region then takes the first store that an agent
+   * offers, as a new one does. The same holds for its key ring, unless the new machine gets the old
+   * one from a backup.
    */
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
     RegionId region = FieldRules.region("region", command.region().value(), state().regions());
     Region record = Region.active(state(), region).orElseThrow();
-    if (roster().mayRun(region, engineTime())) {
-      throw new RefusedException(Reason.AGENT_RUNS, "region", region);
+    if (roster().mayHaveAgent(region, engineTime())) {
+      throw new RefusedException(RefusalReason.AGENT_RUNS, "region", region);
     }
     Optional<KeyRingId> ring = KeyRingRecord.of(state(), region).ringId();
     boolean keepsRing = ring.isPresent() && ring.equals(command.keyRingId());
@@ -132,7 +137,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
         && (keepsRing || ring.isEmpty())) {
       // Nothing is left to give up. But a thief may have joined with the last token.
       endAccess(record, command);
-      return new RegionLoss(context)
+      return new RegionDataLoss(context)
           .report(
               caller,
               region,
@@ -150,7 +155,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     Stream.of(RegionStore.KIND, UnknownStore.KIND, UnreadSnapshots.KIND)
         .forEach(kind -> changes().remove(kind + region));
     Operation losses = state().operation(new CopyJobId(operation)).orElseThrow();
-    changes().put(losses.withKind(RegionLoss.withCommandsOf(hostsIn(region), losses.kind())));
+    changes().put(losses.withKind(RegionDataLoss.withCommandsOf(hostsIn(region), losses.kind())));
     endAccess(record, command);
     return operation;
   }
@@ -162,40 +167,46 @@ public record RegionDecider(DecisionContext context) implements Decider {
     tell("replaced", record.region());
   }
 
-  /** Disables the access keys of the region's joined machines, and removes the reports of its hosts. A host that still works reports again within an hour. */
+  /**
+   * Disables the access keys of the region's joined machines, and removes the reports of its hosts.
+   * A host that still works reports again within an hour.
+   */
   private void forgetMachines(RegionId region) {
-    JoinedKeys keys = new JoinedKeys(state(), region);
+    JoinedMachineKeys keys = new JoinedMachineKeys(state(), region);
     keys.ids().forEach(id -> new RevocationLog(context).accessKey(id, true));
     apply(keys.disable());
     hostsIn(region).forEach(host -> changes().remove(host.key()));
   }
 
-  private List<Follower> hostsIn(RegionId region) {
-    return matching(Follower.class, Follower.KIND, host -> host.report().region().equals(region));
+  private List<FollowingHost> hostsIn(RegionId region) {
+    return matching(
+        FollowingHost.class, FollowingHost.KIND, host -> host.report().region().equals(region));
   }
 
   private void change(RegionId region, RegionChange change) {
-    Changes.Mark before = changes().mark();
-    new Scrubs(context).set(region, change);
+    Changes.Savepoint before = changes().savepoint();
+    new ScrubScheduler(context).set(region, change);
     RegionSettings settings = RegionRules.changed(state(), region, change);
     if (!settings.equals(RegionSettings.of(state(), region))) {
       changes().put(settings);
     }
-    if (!changes().mark().equals(before)) {
+    if (!changes().savepoint().equals(before)) {
       tell("changed", region);
     }
   }
 
-/** Creates or uses a join token, and returns its region.
- * @throws RefusedException if {@link JoinRules} refuses the command
- */
+  /**
+   * Creates or uses a join token, and returns its region.
+   *
+   * @throws RefusedException if {@link JoinRules} refuses the command
+   */
   public String decide(AccountId caller, JoinTokenCommand command) {
     if (command instanceof JoinTokenCommand.CreateJoinToken create) {
-      JoinTokens tokens = JoinRules.created(state(), caller, create, now());
+      JoinTokens tokens = JoinRules.createToken(state(), caller, create, now());
       changes().put(tokens);
       return tokens.region().value();
     }
-    CatalogChange use = JoinRules.used(state(), (JoinTokenCommand.UseJoinToken) command, now());
+    CatalogChange use = JoinRules.useToken(state(), (JoinTokenCommand.UseJoinToken) command, now());
     if (!use.put().isEmpty()) {
       apply(use);
       tell("joined", new RegionId(use.subject()));
@@ -209,21 +220,27 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   private void tell(String what, RegionId region) {
-    changes().tell(events().region(what, region));
+    changes().emit(events().region(what, region));
   }
 
   /**
-   * Removes the region and all its records from the journal. Its agents get no further task, so its store stays as it is.
+   * Removes the region and all its records from the journal. Its agents get no further task, so its
+   * store stays as it is.
    */
   void remove(Region record) {
     RegionId region = record.region();
     endWork(region);
-    List.copyOf(state().images().in(region)).forEach(image -> lifecycle().forget(image.imageId()));
+    List.copyOf(state().images().in(region))
+        .forEach(image -> lifecycle().removeImage(image.imageId()));
     List.copyOf(state().snapshots().in(region))
         .forEach(disk -> lifecycle().discard(region, disk.snapshotId()));
     removeAll(CopyTask.class, CopyTask.KIND, task -> task.region().equals(region));
-    removeAll(Garbage.class, Garbage.KIND, garbage -> garbage.region().equals(region));
-    removeAll(Mismatch.class, Mismatch.KIND, report -> report.reporter().isRegion(region));
+    removeAll(
+        PendingSnapshotDeletion.class,
+        PendingSnapshotDeletion.KIND,
+        garbage -> garbage.region().equals(region));
+    removeAll(
+        DigestMismatch.class, DigestMismatch.KIND, report -> report.reporter().isRegion(region));
 
     removeAll(Quota.class, Quota.KIND, quota -> quota.region().equals(region));
     removeAll(KeyAlias.class, KeyAlias.KIND, alias -> alias.region().equals(region));
@@ -235,12 +252,12 @@ public record RegionDecider(DecisionContext context) implements Decider {
         .rulesNaming()
         .forEach(
             named -> changes().put(named.with(named.rule().map(rule -> rule.without(region)))));
-    Hubs.behind(state(), region)
-        .forEach(other -> changes().put(RegionSettings.of(state(), other).direct()));
+    HubRouting.behind(state(), region)
+        .forEach(other -> changes().put(RegionSettings.of(state(), other).withoutHub()));
     OF_REGION.forEach(kind -> changes().remove(kind + region));
     forgetMachines(region);
     changes().put(record.removed());
-    Restore.of(state()).ifPresent(new Restoring(context)::keepOrEnd);
+    Restore.of(state()).ifPresent(new RestoreDecider(context)::keepOrEnd);
     tell("removed", region);
   }
 
@@ -248,7 +265,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     String reason = "region %s was removed".formatted(region);
     for (TargetCopy target : new RegionRemoval(state(), region).openTargets()) {
       if (target.region().equals(region)) {
-        lifecycle().giveUp(target, FailureCode.REGION_REMOVED, reason);
+        lifecycle().failNow(target, FailureCode.REGION_REMOVED, reason);
       } else {
         lifecycle().fail(target, FailureCode.REGION_REMOVED, reason);
       }

@@ -4,23 +4,23 @@ import io.sealift.coordinator.decision.batch.Changes;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ShareDecider;
-import io.sealift.coordinator.rules.AccessKeyLegacy;
+import io.sealift.coordinator.rules.AccessKeyResources;
 import io.sealift.coordinator.rules.AccountRules;
-import io.sealift.coordinator.rules.Numbering;
+import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.HighestUsedVersion;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.JournalRevision;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Revocations.Entry;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.Suspended;
-import io.sealift.coordinator.state.UsedNumber;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.Version;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.SignedRevocations;
@@ -48,7 +48,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
   }
 
   private void merge(Revocations proved) {
-    Changes.Mark before = changes().mark();
+    Changes.Savepoint before = changes().savepoint();
     for (Entry entry : proved.entries()) {
       Revocations own = Revocations.of(state(), proved.name());
       Optional<Entry> known = own.find(entry.kind(), entry.id());
@@ -59,13 +59,13 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
             .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
       }
     }
-    rights().endLost(lifecycle(), changes().weakened(before));
-    Restore.of(state()).ifPresent(restore -> changes().ensure(restore.plusWitness(region)));
+    rights().failUnauthorized(lifecycle(), changes().withLostRights(before));
+    Restore.of(state()).ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
   }
 
   /** Returns the recovery that is in effect afterwards. */
   private Optional<Revocations.Recovery> apply(
-      Optional<NameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
+      Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
     long journal = JournalRevision.journal(state());
     Optional<Revocations.Recovery> undoable =
         earlier.filter(recovery -> recovery.journal() == journal);
@@ -90,22 +90,22 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
       return Optional.empty();
     }
     Account disabled = owner.get().withKeyEnabled(id, false);
-    boolean isSuspended = state().find(Suspended.AccessKey.key(id)).isPresent();
+    boolean isSuspended = state().find(SuspendedRight.AccessKey.key(id)).isPresent();
     // A late proof must not lock out an administrator who has given up all other keys since.
     if (!isSuspended
         && (disabled.equals(owner.get()) || !AccountRules.isAdministeredWith(state(), disabled))) {
       return Optional.empty();
     }
-    changes().remove(Suspended.AccessKey.key(id));
-    changes().ensure(disabled);
-    new AccessKeyLegacy(state(), disabled.accountId(), id)
+    changes().remove(SuspendedRight.AccessKey.key(id));
+    changes().putIfChanged(disabled);
+    new AccessKeyResources(state(), disabled.accountId(), id)
         .distrustedVersions()
         .forEach(changes()::put);
-    rights().endLost(lifecycle(), List.<Entity>of(owner.get()));
+    rights().failUnauthorized(lifecycle(), List.<Entity>of(owner.get()));
     return Optional.of(id);
   }
 
-  private Optional<String> unshare(NameId name, String id) {
+  private Optional<String> unshare(ImageNameId name, String id) {
     Share.Subject whole = Share.Subject.of(name);
     Optional<Share> share =
         Stream.concat(Stream.of(whole), state().names().coveredBy(whole).map(Share.Subject::of))
@@ -113,44 +113,47 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
             .filter(each -> each.id().equals(id))
             .findAny();
     share.ifPresent(new ShareDecider(context)::end);
-    return share.map(ended -> new Suspended.OfShare(ended).name());
+    return share.map(ended -> new SuspendedRight.SuspendedShare(ended).name());
   }
 
   /** Goes by the build, because the number may have been given to another one meanwhile. */
-  private Optional<String> withdraw(NameId name, NameRecord.Withdrawn proved) {
+  private Optional<String> withdraw(ImageNameId name, NameRecord.WithdrawnBuild proved) {
     NameRecord record = NameRecord.of(state(), name);
     if (record.withdrawnAs(proved.build()).findAny().isPresent()) {
       return Optional.empty();
     }
-    NamedVersions named = new NamedVersions(state(), name);
+    ImageVersions named = new ImageVersions(state(), name);
     List<Version> versions =
         named
             .newestFirst()
             .filter(version -> named.claimedBuilds(version.id()).anyMatch(proved.build()::isSameAs))
             .toList();
-    versions.forEach(version -> ledger().move(version, Version.Status.WITHDRAWN));
+    versions.forEach(version -> ledger().changeStatus(version, Version.Status.WITHDRAWN));
     if (!versions.isEmpty()) {
       return Optional.of(name + ":" + versions.get(0).number());
     }
     // Another site may still bring the version, and a CI job may import its build again.
     boolean isTaken =
         named.find(proved.number()).isPresent() || record.hasWithdrawn(proved.number());
-    int number = isTaken ? Numbering.next(state(), name).number() : proved.number();
+    int number = isTaken ? VersionNumbering.next(state(), name).number() : proved.number();
     changes().put(record.withWithdrawn(number, Stream.of(proved.build())).afterDecision(now(), 0));
-    changes().ensure(new UsedNumber(name, Math.max(number, UsedNumber.of(state(), name))));
+    changes()
+        .putIfChanged(
+            new HighestUsedVersion(name, Math.max(number, HighestUsedVersion.of(state(), name))));
     return Optional.of(name + ":" + number);
   }
 
-  private void undo(Optional<NameId> name, Entry entry) {
+  private void undo(Optional<ImageNameId> name, Entry entry) {
     if (entry.build().isPresent()) {
-      NamedVersions named = new NamedVersions(state(), name.orElseThrow());
+      ImageVersions named = new ImageVersions(state(), name.orElseThrow());
       for (int number :
           NameRecord.of(state(), named.id()).withdrawnAs(entry.build().get().build()).toList()) {
         named
             .find(number)
             .ifPresent(
                 version ->
-                    ledger().move(version, NameRecord.of(state(), named.id()).firstStatus()));
+                    ledger()
+                        .changeStatus(version, NameRecord.of(state(), named.id()).firstStatus()));
         ledger().noteWithdrawal(named.id().version(number));
       }
       return;
@@ -161,11 +164,11 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
       changes()
           .put(
               Restore.isUnconfirmed(state())
-                  ? new Suspended.AccessKey(account, entry.id())
+                  ? new SuspendedRight.AccessKey(account, entry.id())
                   : owner.get().withKeyEnabled(entry.id(), true));
-      new AccessKeyLegacy(state(), account, entry.id())
+      new AccessKeyResources(state(), account, entry.id())
           .versions()
-          .forEach(version -> changes().ensure(version.withTrust(true)));
+          .forEach(version -> changes().putIfChanged(version.withTrust(true)));
     }
   }
 }

@@ -2,11 +2,10 @@ package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.key.KeyComparison;
-import io.sealift.coordinator.decision.key.NeededKeys;
+import io.sealift.coordinator.decision.key.MissingKeyTracker;
 import io.sealift.coordinator.decision.lifecycle.Decider;
-import io.sealift.coordinator.decision.lifecycle.Rebuilding;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.HeldName;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RebuildTally;
@@ -14,14 +13,15 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.UnknownStore;
 import io.sealift.coordinator.state.UnreadSnapshots;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.FoundSnapshot;
 import io.sealift.protocol.message.ManifestProblem;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 final class StoreComparison implements Decider {
   private final DecisionContext context;
   private final Operation operation;
-  private final EntryTrust trust;
-  private final CatalogAdditions additions;
+  private final CatalogEntryVerifier trust;
+  private final CatalogEntryRestorer additions;
 
   private RebuildTally tally;
 
@@ -46,9 +46,10 @@ final class StoreComparison implements Decider {
     this.context = context;
     this.operation = operation;
 
-    this.trust = new EntryTrust(context, operation.region(), (Operation.Rebuild) operation.kind());
+    this.trust =
+        new CatalogEntryVerifier(context, operation.region(), (Operation.Rebuild) operation.kind());
     this.additions =
-        new CatalogAdditions(
+        new CatalogEntryRestorer(
             context, operation.region(), trust, line -> tally = tally().withNote(line));
 
     this.tally = ((Operation.Rebuild) operation.kind()).tally();
@@ -98,7 +99,7 @@ final class StoreComparison implements Decider {
 
   void end() {
     absent(uncompared());
-    if (Restore.holds(state(), operation.region())) {
+    if (Restore.awaitsComparison(state(), operation.region())) {
       endPartlyFinished();
     }
     if (UnknownStore.isIn(state(), operation.region())) {
@@ -133,7 +134,7 @@ final class StoreComparison implements Decider {
         count--;
       }
     }
-    tally = tally.withLost(new RebuildTally.Lost(count, List.of()));
+    tally = tally.withLost(new RebuildTally.LostSnapshots(count, List.of()));
   }
 
   /** Returns the journal's snapshots after the last compared one, of all regions. */
@@ -187,7 +188,7 @@ final class StoreComparison implements Decider {
           new ManifestProblem(
               id,
               FailureCode.SOURCE_CORRUPT,
-              new Quotation(reason),
+              new UntrustedText(reason),
               Optional.empty(),
               Optional.empty()),
           reason);
@@ -195,12 +196,12 @@ final class StoreComparison implements Decider {
       finish(known.get(), found);
     } else {
       tally = tally.countKnown();
-      if (Restore.holds(state(), operation.region())) {
+      if (Restore.awaitsComparison(state(), operation.region())) {
         // Agents may remember the deletion of its image, if the image was deleted after the backup
         // and its snapshots were kept.
         state()
             .images()
-            .madeOf(id)
+            .usingSnapshot(id)
             .forEach(image -> state().image(image).ifPresent(changes()::renewRights));
       }
       if (known.get().isLost()) {
@@ -208,8 +209,8 @@ final class StoreComparison implements Decider {
             .get()
             .damage()
             .ifPresentOrElse(
-                harm -> health().damaged(known.get(), harm.reason()),
-                () -> health().intact(known.get()));
+                harm -> health().markDamaged(known.get(), harm.reason()),
+                () -> health().markIntact(known.get()));
         tally = tally.withNote("lost %s was found".formatted(words(known.get())));
       }
     }
@@ -222,7 +223,7 @@ final class StoreComparison implements Decider {
   private void holdNamesOf(SnapshotId id) {
     state()
         .imagesOf(id)
-        .map(image -> new HeldName(image.version().nameId(), operation.createdAt()))
+        .map(image -> new UnconfirmedImageName(image.version().nameId(), operation.createdAt()))
         .filter(held -> state().find(held.key()).isEmpty())
         .toList()
         .forEach(changes()::put);
@@ -270,7 +271,7 @@ final class StoreComparison implements Decider {
 
   private void skip(ManifestProblem problem, String reason) {
     String advice =
-        new NeededKeys(changes(), operation.region()).skipped(problem)
+        new MissingKeyTracker(changes(), operation.region()).skipped(problem)
             ? "; put the newest key ring back, or run: sealift region accept-key-ring "
                 + operation.region()
             : "";
@@ -279,33 +280,35 @@ final class StoreComparison implements Decider {
     // Another rebuild would start at once, and would not help.
     problem
         .keyId()
-        .filter(key -> !Rebuilding.isUsable(state(), key))
+        .filter(key -> !RebuildScheduler.isUsable(state(), key))
         .ifPresent(
-            key -> changes().ensure(UnreadSnapshots.of(state(), operation.region()).with(key)));
+            key ->
+                changes().putIfChanged(UnreadSnapshots.of(state(), operation.region()).with(key)));
   }
 
   private void lose(Snapshot snapshot) {
     // A damaged snapshot stays damaged, because that is repaired automatically and a lost one is
     // not. After a restore it becomes lost, because its owner may have deleted it.
     boolean awaitsRepair =
-        snapshot.status() == Snapshot.Status.DAMAGED && !Restore.holds(state(), snapshot.region());
+        snapshot.status() == Snapshot.Status.DAMAGED
+            && !Restore.awaitsComparison(state(), snapshot.region());
     if (snapshot.isLost() || awaitsRepair || isNewer(snapshot)) {
       return;
     }
-    health().lost(snapshot);
+    health().markLost(snapshot);
     tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
   /** Replaces a lost snapshot with the one from before its repair, which an old store may have. */
   private void takeOlderDisk(Snapshot lost) {
     inSamePlace(lost)
-        .filter(other -> state().images().madeOf(other.snapshotId()).isEmpty())
+        .filter(other -> state().images().usingSnapshot(other.snapshotId()).isEmpty())
         .findFirst()
         .ifPresent(older -> health().replace(lost.snapshotId(), older.snapshotId()));
   }
 
   private boolean wasRepaired(Snapshot snapshot) {
-    return state().images().madeOf(snapshot.snapshotId()).isEmpty()
+    return state().images().usingSnapshot(snapshot.snapshotId()).isEmpty()
         && inSamePlace(snapshot).findAny().isPresent();
   }
 
@@ -316,13 +319,13 @@ final class StoreComparison implements Decider {
   private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
     return state()
         .health()
-        .equalTo(snapshot, Snapshot.Status.AVAILABLE)
+        .copiesOf(snapshot, Snapshot.Status.AVAILABLE)
         .filter(other -> isHere(other) && other.jobId().equals(snapshot.jobId()));
   }
 
   private void damage(Snapshot snapshot, String reason) {
     if (snapshot.status() == Snapshot.Status.AVAILABLE && !isNewer(snapshot)) {
-      health().damaged(snapshot, reason);
+      health().markDamaged(snapshot, reason);
       tally = tally.withLine("%s is damaged: %s".formatted(words(snapshot), reason));
     }
   }
@@ -372,14 +375,14 @@ final class StoreComparison implements Decider {
    */
   private boolean isInterrupted(Snapshot snapshot) {
     return snapshot.status() == Snapshot.Status.CREATING
-        && Restore.holds(state(), snapshot.region());
+        && Restore.awaitsComparison(state(), snapshot.region());
   }
 
   private String words(Snapshot snapshot) {
     return state()
         .imagesOf(snapshot.snapshotId())
         .findFirst()
-        .map(Image::words)
+        .map(Image::describe)
         .orElse("snapshot %s of account %s".formatted(snapshot.snapshotId(), snapshot.account()));
   }
 }

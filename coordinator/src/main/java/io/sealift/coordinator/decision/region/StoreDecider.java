@@ -31,7 +31,7 @@ public record StoreDecider(DecisionContext context) implements Decider {
     }
     boolean same = known.get().storeId().equals(agent.store().storeId());
     if (same) {
-      changes().ensure(known.get().present());
+      changes().putIfChanged(known.get().present());
     }
     return same;
   }
@@ -80,9 +80,11 @@ public record StoreDecider(DecisionContext context) implements Decider {
   /**
    * Gives a region another store after its own was lost. The images and snapshots of the lost store
    * get their final state. A rebuild makes them available again if that store is found. Returns the
-   * id of the operation that lists the lost images. 
- * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the store is not missing or the agents have found no other one
- */
+   * id of the operation that lists the lost images.
+   *
+   * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the
+   *     store is not missing or the agents have found no other one
+   */
   public String replace(AccountId account, RegionId region) {
     new AccountResources(state(), account).requireAdministrator();
     StoreId found = found(region);
@@ -94,8 +96,8 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /** Marks all images of the region as lost, and returns the operation that lists them. */
   String giveUp(AccountId account, RegionId region, String result) {
-    RegionLoss loss = new RegionLoss(context);
-    RegionLoss.Losses losses =
+    RegionDataLoss loss = new RegionDataLoss(context);
+    RegionDataLoss.LostImages losses =
         loss.lose(region, snapshot -> true, FailureCode.STORE_FAILED, "the store");
     return loss.report(
         account,

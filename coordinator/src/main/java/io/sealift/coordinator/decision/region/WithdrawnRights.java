@@ -1,13 +1,13 @@
 package io.sealift.coordinator.decision.region;
 
 import io.sealift.coordinator.state.Account;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Share;
-import io.sealift.coordinator.state.Suspended;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 
 /**
  * Checks the {@code except} list when a restore's confirmation is repeated. The command must not
@@ -16,14 +16,14 @@ import io.sealift.protocol.message.ForeignText;
 record WithdrawnRights(ClusterState state) {
   /**
    * Refuses a right that still works, and a right to an unknown object. The name has the format of
-   * {@link Suspended#name}.
+   * {@link SuspendedRight#name}.
    */
   void require(String name) {
     if (!isWithdrawn(name)) {
       throw RefusedException.conflict(
           "except",
           "no restore waits for a confirmation, and \"%s\" is not withdrawn; check the name, or withdraw it with its own command"
-              .formatted(ForeignText.of(name)));
+              .formatted(TextSanitizer.of(name)));
     }
   }
 
@@ -51,7 +51,7 @@ record WithdrawnRights(ClusterState state) {
     }
     return state
         .find(Account.class, Account.KIND + path[0])
-        .map(owner -> new NameId(owner.accountId(), path[1]))
+        .map(owner -> new ImageNameId(owner.accountId(), path[1]))
         .filter(nameId -> state.names().numbers(nameId).findAny().isPresent())
         .filter(nameId -> hasNone(Share.Subject.of(nameId), name))
         .isPresent();
@@ -59,6 +59,6 @@ record WithdrawnRights(ClusterState state) {
 
   private boolean hasNone(Share.Subject subject, String name) {
     return Share.under(state, subject).stream()
-        .noneMatch(share -> new Suspended.OfShare(share).name().equals(name));
+        .noneMatch(share -> new SuspendedRight.SuspendedShare(share).name().equals(name));
   }
 }

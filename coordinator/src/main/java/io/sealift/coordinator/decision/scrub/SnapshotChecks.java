@@ -3,21 +3,21 @@ package io.sealift.coordinator.decision.scrub;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.state.CopyTask;
-import io.sealift.coordinator.state.Mismatch;
+import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
-import io.sealift.protocol.message.Quotation;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
 import io.sealift.protocol.message.SnapshotCheck;
 import io.sealift.protocol.message.SnapshotProblem;
+import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -42,12 +42,13 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
 
   /** Whether checks and repairs may use the region's store. */
   public static boolean mayRun(ClusterState state, RegionId region) {
-    return !Restore.holds(state, region) && Unusable.ofRegion(state, region).isEmpty();
+    return !Restore.awaitsComparison(state, region)
+        && UnusableReason.ofRegion(state, region).isEmpty();
   }
 
   /** Whether the journal knows no reason why agents cannot open an available snapshot. */
   static boolean isReadable(ClusterState state, Snapshot snapshot) {
-    return snapshot.committed().isPresent() && Unusable.ofAccess(state, snapshot).isEmpty();
+    return snapshot.committed().isPresent() && UnusableReason.ofAccess(state, snapshot).isEmpty();
   }
 
   /** Starts a check of a snapshot's manifest and one segment, even if the scrub is off. */
@@ -76,7 +77,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
     Collection<CopyTask> open = state().work().tasksOf(queue);
     if (open.size() < SUSPICIONS_PER_REGION
         && open.stream().noneMatch(task -> task.work().equals(check))) {
-      lifecycle().start(queue, check);
+      lifecycle().startTask(queue, check);
     }
   }
 
@@ -108,7 +109,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
       changes().put(verified(operation.get(), verification, report));
       task.ifPresent(done -> changes().remove(done.key()));
     } else {
-      changes().fence();
+      changes().countFenced();
     }
   }
 
@@ -122,7 +123,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         passed(id, started);
         // Only a user's verification clears mismatch reports. A scrub does not, because a hostile
         // region can claim to pass every check.
-        Mismatch.of(state(), id).stream()
+        DigestMismatch.of(state(), id).stream()
             .filter(mismatch -> !mismatch.since().isAfter(started))
             .forEach(mismatch -> changes().remove(mismatch.key()));
       }
@@ -141,7 +142,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
           "%d blocks verified, %d bytes".formatted(report.blocks(), report.plainBytes()), now());
     }
     String reasons =
-        Quotation.allBy(
+        UntrustedText.allBy(
             report.region(), report.problems().stream().map(SnapshotProblem::reason).toList());
     boolean isDamaged = report.problems().stream().anyMatch(SnapshotProblem::damage);
     return operation.failed(isDamaged ? DAMAGED.formatted(reasons) : reasons, now());
@@ -163,7 +164,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         .filter(
             snapshot ->
                 snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
-        .ifPresent(health()::intact);
+        .ifPresent(health()::markIntact);
   }
 
   /** Records the damage of one snapshot, if there is any. Returns all its problems. */
@@ -178,7 +179,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
                 finished(id)
                     .ifPresent(
                         snapshot ->
-                            health().damaged(snapshot, damage.reason().by(report.region()))));
+                            health().markDamaged(snapshot, damage.reason().by(report.region()))));
     return problems;
   }
 
@@ -196,6 +197,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
     changes().remove(task.key());
     check
         .reached()
-        .ifPresent(pass -> new Scrubs(context).stepEnded(task.region(), pass.skipping(unchecked)));
+        .ifPresent(
+            pass -> new ScrubScheduler(context).stepEnded(task.region(), pass.skipping(unchecked)));
   }
 }

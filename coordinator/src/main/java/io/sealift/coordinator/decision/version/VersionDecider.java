@@ -10,17 +10,17 @@ import io.sealift.coordinator.rules.DeletionRules;
 import io.sealift.coordinator.rules.FieldRules;
 import io.sealift.coordinator.rules.HoldRules;
 import io.sealift.coordinator.rules.ImageReference;
-import io.sealift.coordinator.rules.Numbering;
 import io.sealift.coordinator.rules.ReplicationRules;
 import io.sealift.coordinator.rules.SignatureRules;
+import io.sealift.coordinator.rules.VersionNumbering;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
-import io.sealift.coordinator.state.cluster.NamedVersions;
+import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
@@ -60,9 +60,9 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     } else if (command instanceof NameCommand.DropShare drop) {
       return new ShareDecider(context).drop(account, drop.image());
     } else if (command instanceof NameCommand.ReportHost report) {
-      return new FollowerDecider(context, account).note(report.report());
+      return new HostReportDecider(context, account).note(report.report());
     } else if (command instanceof NameCommand.RemoveHost remove) {
-      return new FollowerDecider(context, account).remove(remove.host());
+      return new HostReportDecider(context, account).remove(remove.host());
     }
     return delete((NameCommand.DeleteVersions) command);
   }
@@ -71,13 +71,13 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     return ImageReference.requireOwn(state(), account, text);
   }
 
-  private Releases releases(NamedVersions named) {
-    return new Releases(context, named);
+  private ReleaseDecider releases(ImageVersions named) {
+    return new ReleaseDecider(context, named);
   }
 
   private String replicate(RuleChange request) {
     NameRecord wanted = new ReplicationRules(state(), policy().catalog(), account).check(request);
-    NamedVersions named = new NamedVersions(state(), wanted.id());
+    ImageVersions named = new ImageVersions(state(), wanted.id());
     if (!wanted.rule().equals(named.rule())) {
       changes().put(wanted);
       for (Version version : named.newestFirst().toList()) {
@@ -106,7 +106,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * Removes the name's replication rule. Afterwards no version waits for other regions, but an
    * unsigned one waits for a user. Running copies go on as ordinary jobs.
    */
-  private String stop(NamedVersions named) {
+  private String stop(ImageVersions named) {
     if (named.rule().isEmpty()) {
       return named.id().name();
     }
@@ -118,7 +118,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       boolean isOpen = plain.status().isOpen();
       if (isOpen && named.isFinished(plain)) {
         releases(named).requireConfirmed();
-        ledger().move(plain, Status.RELEASED);
+        ledger().changeStatus(plain, Status.RELEASED);
       } else if (isOpen || !plain.equals(version)) {
         changes().put(isOpen ? plain.withStatus(Status.RELEASED) : plain);
       }
@@ -145,7 +145,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
 
   /** Returns the version that the text names, if it was withdrawn and then deleted. */
   private Optional<VersionId> deletedWithdrawn(ImageName name) {
-    NameId id = new NameId(account, name.name());
+    ImageNameId id = new ImageNameId(account, name.name());
     return NameRecord.of(state(), id).withdrawn().stream()
         .filter(
             entry ->
@@ -161,7 +161,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     Optional<VersionId> deleted = name.flatMap(this::deletedWithdrawn);
     if (deleted.isPresent() && change.action() == NameCommand.VersionAction.RELEASE) {
       // Nothing is left to release, but its build may be imported again.
-      releases(new NamedVersions(state(), deleted.get().nameId()))
+      releases(new ImageVersions(state(), deleted.get().nameId()))
           .endWithdrawal(deleted.get().number());
       return deleted.get().toString();
     }
@@ -177,7 +177,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       return deleted.orElseGet(() -> withdrawUnknown(reference.named(), digest)).toString();
     }
     Version version = reference.version();
-    Releases releases = releases(reference.named());
+    ReleaseDecider releases = releases(reference.named());
     switch (change.action()) {
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
@@ -185,10 +185,10 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
         releases.release(version, change.force());
         // A user vouches for the version, whichever key has imported it.
         Version released = Version.of(state(), version.id());
-        released.importer().ifPresent(key -> changes().ensure(released.withTrust(true)));
+        released.importer().ifPresent(key -> changes().putIfChanged(released.withTrust(true)));
       }
-      case PIN -> changes().ensure(version.withPin(true));
-      case UNPIN -> changes().ensure(version.withPin(false));
+      case PIN -> changes().putIfChanged(version.withPin(true));
+      case UNPIN -> changes().putIfChanged(version.withPin(false));
     }
     return version.id().toString();
   }
@@ -197,8 +197,8 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * Withdraws a digest that no version has, because a restore can lose a withdrawal. It counts as a
    * deleted version, for each combination of boot facts that the name's versions have.
    */
-  private VersionId withdrawUnknown(NamedVersions named, ImageDigest digest) {
-    VersionId id = Numbering.next(state(), named.id());
+  private VersionId withdrawUnknown(ImageVersions named, ImageDigest digest) {
+    VersionId id = VersionNumbering.next(state(), named.id());
     NameRecord record = NameRecord.of(state(), named.id());
     Stream<Build> builds =
         named
@@ -219,7 +219,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
 
   private String delete(NameCommand.DeleteVersions delete) {
     ImageReference reference = own(delete.image());
-    NamedVersions named = reference.named();
+    ImageVersions named = reference.named();
     Optional<RegionId> region =
         delete.region().map(given -> FieldRules.region("region", given, state().regions()));
     ImageName.parse(delete.image())
@@ -291,7 +291,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
    * Refuses a digest that several versions have. Otherwise a repeated deletion would take the next
    * version with this digest.
    */
-  private static void requireSingle(NamedVersions named, ImageDigest digest) {
+  private static void requireSingle(ImageVersions named, ImageDigest digest) {
     List<String> versions =
         named.withDigest(digest).map(version -> version.id().toString()).toList();
     if (versions.size() > 1) {

@@ -63,7 +63,7 @@ public record ArchivedWork(
   }
 
   /** Returns a state that contains only this work, so that the ordinary views can show it. */
-  public ClusterState shown() {
+  public ClusterState asState() {
     ClusterState state = new ClusterState();
     images.forEach(image -> state.apply(image.key(), image));
     entities.forEach(entity -> state.apply(entity.key(), entity));

@@ -18,11 +18,11 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.DiskSketch;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.message.CatalogText;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.publisher.PublisherSignature;
 import io.sealift.security.ticket.TextSigner;
 import io.sealift.security.ticket.TextVerifier;
@@ -53,7 +53,7 @@ public record CatalogEntry(
     CopyJobId jobId,
     Instant createdAt,
     Optional<SnapshotProfile> profile,
-    Optional<OfImage> image) {
+    Optional<ImageDetails> image) {
   /**
    * The most publisher signatures in an entry. More could make it too long. The signature of the
    * import is the first.
@@ -76,7 +76,7 @@ public record CatalogEntry(
    * @param unsigned true if its rule required a signature that it lacked, and otherwise absent
    * @param versionCreatedAt absent unless the version is older than this image
    */
-  public record OfImage(
+  public record ImageDetails(
       ImageId imageId,
       Image.Attributes attributes,
       ImageProfile.Traits traits,
@@ -91,7 +91,7 @@ public record CatalogEntry(
       Optional<List<String>> signatures,
       Optional<Boolean> unsigned,
       Optional<Instant> versionCreatedAt) {
-    public OfImage {
+    public ImageDetails {
       disks = List.copyOf(disks);
     }
 
@@ -111,7 +111,7 @@ public record CatalogEntry(
   public static CatalogEntry of(ClusterState state, Snapshot snapshot) {
     SnapshotId id = snapshot.snapshotId();
     Snapshot place = state.references().replacedBy(snapshot).orElse(snapshot);
-    Optional<OfImage> image =
+    Optional<ImageDetails> image =
         state
             .imagesOf(place.snapshotId())
             .min(Comparator.comparing(Image::createdAt))
@@ -133,7 +133,7 @@ public record CatalogEntry(
         image);
   }
 
-  private static OfImage ofImage(
+  private static ImageDetails ofImage(
       ClusterState state, Image image, UnaryOperator<SnapshotId> replaced) {
     List<Disk> disks =
         image.snapshots().stream()
@@ -142,8 +142,8 @@ public record CatalogEntry(
             .toList();
     Version version = Version.of(state, image.version());
     Instant versionCreatedAt =
-        new NamedVersions(state, version.id().nameId()).createdAt(version.id());
-    return new OfImage(
+        new ImageVersions(state, version.id().nameId()).createdAt(version.id());
+    return new ImageDetails(
         image.imageId(),
         image.attributes(),
         ImageProfile.of(state, image.imageId()).traits(),
@@ -196,14 +196,14 @@ public record CatalogEntry(
   public static CatalogEntry parse(CatalogText text) throws MessageFormatException {
     CatalogEntry entry = CODEC.decode(text.value().getBytes(StandardCharsets.UTF_8));
     if (!isPrintable(StrictJson.mapper().valueToTree(entry))) {
-      throw new MessageFormatException("texts " + ForeignText.REFUSAL);
+      throw new MessageFormatException("texts " + TextSanitizer.REFUSAL);
     }
     return entry;
   }
 
   private static boolean isPrintable(JsonNode node) {
-    return ForeignText.isPrintable(node.asText())
-        && node.propertyStream().allMatch(field -> ForeignText.isPrintable(field.getKey()))
+    return TextSanitizer.isPrintable(node.asText())
+        && node.propertyStream().allMatch(field -> TextSanitizer.isPrintable(field.getKey()))
         && node.valueStream().allMatch(CatalogEntry::isPrintable);
   }
 }

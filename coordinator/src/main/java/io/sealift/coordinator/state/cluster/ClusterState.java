@@ -8,24 +8,24 @@ import io.sealift.coordinator.state.index.ChangedRegions;
 import io.sealift.coordinator.state.index.ContentIndex;
 import io.sealift.coordinator.state.index.ExpiryIndex;
 import io.sealift.coordinator.state.index.GarbageIndex;
-import io.sealift.coordinator.state.index.HealthIndex;
 import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.coordinator.state.index.Indexes;
 import io.sealift.coordinator.state.index.JobIndex;
 import io.sealift.coordinator.state.index.NameIndex;
-import io.sealift.coordinator.state.index.ProtectionIndex;
-import io.sealift.coordinator.state.index.QueueIndex;
+import io.sealift.coordinator.state.index.OpenWorkIndex;
 import io.sealift.coordinator.state.index.ReferenceIndex;
 import io.sealift.coordinator.state.index.SegmentIndex;
 import io.sealift.coordinator.state.index.SegmentQueue;
 import io.sealift.coordinator.state.index.ShareIndex;
+import io.sealift.coordinator.state.index.SnapshotHealthIndex;
 import io.sealift.coordinator.state.index.SnapshotIndex;
 import io.sealift.coordinator.state.index.StackIndex;
 import io.sealift.coordinator.state.index.StateCounts;
+import io.sealift.coordinator.state.index.TargetQueue;
 import io.sealift.coordinator.state.index.TaskIndex;
 import io.sealift.coordinator.state.index.UsageIndex;
+import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.coordinator.state.index.VerificationQueue;
-import io.sealift.coordinator.state.index.WorkIndex;
 import io.sealift.model.SnapshotId;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class ClusterState extends Entities {
 
   /** Returns the images that have this snapshot as a disk. */
   public Stream<Image> imagesOf(SnapshotId disk) {
-    return images().madeOf(disk).stream().flatMap(id -> image(id).stream());
+    return images().usingSnapshot(disk).stream().flatMap(id -> image(id).stream());
   }
 
   public SegmentIndex segments() {
@@ -61,11 +61,11 @@ public final class ClusterState extends Entities {
     return indexes.usage();
   }
 
-  public WorkIndex work() {
+  public OpenWorkIndex work() {
     return indexes.work();
   }
 
-  public QueueIndex queue() {
+  public TargetQueue queue() {
     return indexes.queue();
   }
 
@@ -113,7 +113,7 @@ public final class ClusterState extends Entities {
     return indexes.shares();
   }
 
-  public HealthIndex health() {
+  public SnapshotHealthIndex health() {
     return indexes.health();
   }
 
@@ -121,7 +121,7 @@ public final class ClusterState extends Entities {
     return indexes.contents();
   }
 
-  public ProtectionIndex protection() {
+  public VaultProtectionIndex protection() {
     return indexes.protection();
   }
 

@@ -3,8 +3,8 @@ package io.sealift.coordinator.state.index;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.RegionId;
@@ -33,7 +33,7 @@ public final class ChangedRegions {
       regions.add(settings.region());
     } else if (entity instanceof Operation operation) {
       regions.add(operation.region());
-    } else if (entity instanceof Garbage garbage) {
+    } else if (entity instanceof PendingSnapshotDeletion garbage) {
       regions.add(garbage.region());
     } else if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       // The job's rate limit may have changed, so its regions may have room for more tasks.

@@ -33,10 +33,10 @@ public final class ContentIndex {
 
   private static final int PER_DIGEST = 100;
 
-  private record Sample(AccountId account, RegionId region, int number, int value) {}
+  private record SketchSampleKey(AccountId account, RegionId region, int number, int value) {}
 
   /** The index key of a region's snapshots with one digest. An empty account means all accounts. */
-  private record Content(Optional<AccountId> account, RegionId region, DiskDigest digest) {}
+  private record DigestKey(Optional<AccountId> account, RegionId region, DiskDigest digest) {}
 
   private record Entry(Instant createdAt, SnapshotId id) implements Comparable<Entry> {
     @Override
@@ -54,8 +54,8 @@ public final class ContentIndex {
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
-    forEachKey(before, (key, entry) -> Groups.removeAdded(groups, key, entry));
-    forEachKey(after, (key, entry) -> Groups.add(groups, key, entry));
+    forEachKey(before, (key, entry) -> SetMultimaps.removeAdded(groups, key, entry));
+    forEachKey(after, (key, entry) -> SetMultimaps.add(groups, key, entry));
   }
 
   private static void forEachKey(@Nullable Entity entity, BiConsumer<Record, Entry> action) {
@@ -70,8 +70,8 @@ public final class ContentIndex {
 
   private static Stream<Record> contents(AccountId account, RegionId region, Snapshot disk) {
     return Stream.of(
-        new Content(Optional.of(account), region, disk.digest()),
-        new Content(Optional.empty(), region, disk.digest()));
+        new DigestKey(Optional.of(account), region, disk.digest()),
+        new DigestKey(Optional.empty(), region, disk.digest()));
   }
 
   private static Stream<Record> samples(AccountId account, RegionId region, Snapshot disk) {
@@ -81,7 +81,8 @@ public final class ContentIndex {
                 IntStream.range(0, INDEXED_SAMPLES)
                     .filter(number -> sketch.sample(number) != 0)
                     .mapToObj(
-                        number -> new Sample(account, region, number, sketch.sample(number))));
+                        number ->
+                            new SketchSampleKey(account, region, number, sketch.sample(number))));
   }
 
   /** Returns snapshots of the region with the disk's digest: the account's first, then all. */
@@ -95,7 +96,7 @@ public final class ContentIndex {
   }
 
   private Stream<Snapshot> newest(Stream<Record> keys, int perKey) {
-    return keys.flatMap(key -> Groups.descending(groups, key).limit(perKey))
+    return keys.flatMap(key -> SetMultimaps.descending(groups, key).limit(perKey))
         .distinct()
         .flatMap(entry -> state.snapshot(entry.id()).stream());
   }

@@ -24,12 +24,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExpiryIndex {
   private final Entities state;
   private final StackIndex stackIndex;
-  private final NavigableSet<Timed<String>> outcomes = new TreeSet<>();
-  private final NavigableSet<Timed<String>> requests = new TreeSet<>();
-  private final SortedChunks<Timed<String>> ended = new SortedChunks<>(Timed::compareTo);
+  private final NavigableSet<TimestampedId<String>> outcomes = new TreeSet<>();
+  private final NavigableSet<TimestampedId<String>> requests = new TreeSet<>();
+  private final ChunkedSortedSet<TimestampedId<String>> ended =
+      new ChunkedSortedSet<>(TimestampedId::compareTo);
 
   /** The request tokens of running jobs, which do not expire. */
-  private final NavigableSet<Timed<String>> heldRequests = new TreeSet<>();
+  private final NavigableSet<TimestampedId<String>> heldRequests = new TreeSet<>();
 
   ExpiryIndex(Entities state, StackIndex stackIndex) {
     this.state = state;
@@ -83,27 +84,27 @@ public final class ExpiryIndex {
     state.job(ofStack).flatMap(ExpiryIndex::end).ifPresent(ended::remove);
   }
 
-  private static Optional<Timed<String>> end(CopyJob job) {
+  private static Optional<TimestampedId<String>> end(CopyJob job) {
     return end(job.key(), job);
   }
 
   // The key is a parameter because job.key() would create a second string, which would stay in
   // memory.
-  private static Optional<Timed<String>> end(String key, @Nullable Entity entity) {
+  private static Optional<TimestampedId<String>> end(String key, @Nullable Entity entity) {
     if (entity instanceof CopyJob job) {
-      return job.finishedAt().map(at -> new Timed<>(at, key));
+      return job.finishedAt().map(at -> new TimestampedId<>(at, key));
     }
     return entity instanceof Operation operation
-        ? operation.endedAt().map(at -> new Timed<>(at, key))
+        ? operation.endedAt().map(at -> new TimestampedId<>(at, key))
         : Optional.empty();
   }
 
-  private static Timed<String> timed(CommandOutcome outcome) {
-    return new Timed<>(outcome.at(), outcome.key());
+  private static TimestampedId<String> timed(CommandOutcome outcome) {
+    return new TimestampedId<>(outcome.at(), outcome.key());
   }
 
-  private static Timed<String> timed(AcceptedRequest request) {
-    return new Timed<>(request.at(), request.key());
+  private static TimestampedId<String> timed(AcceptedRequest request) {
+    return new TimestampedId<>(request.at(), request.key());
   }
 
   /** Returns the keys of the outcomes that are older than this time. */
@@ -135,7 +136,7 @@ public final class ExpiryIndex {
         .max(Instant::compareTo);
   }
 
-  private static Stream<String> before(Collection<Timed<String>> keys, Instant time) {
-    return Timed.before(keys, time).map(Timed::id);
+  private static Stream<String> before(Collection<TimestampedId<String>> keys, Instant time) {
+    return TimestampedId.before(keys, time).map(TimestampedId::id);
   }
 }

@@ -3,7 +3,7 @@ package io.sealift.coordinator.state.index;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import java.util.Collections;
@@ -28,14 +28,14 @@ public final class GarbageIndex {
   }
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof Garbage garbage) {
+    if (before instanceof PendingSnapshotDeletion garbage) {
       counts.merge(garbage.region(), -1, Integer::sum);
       leave(garbage);
     } else if (before instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
       delete.snapshots().forEach(handedOut::remove);
       delete.snapshots().forEach(this::enter);
     }
-    if (after instanceof Garbage garbage) {
+    if (after instanceof PendingSnapshotDeletion garbage) {
       counts.merge(garbage.region(), 1, Integer::sum);
       enter(garbage.snapshotId());
     } else if (after instanceof CopyTask task && task.work() instanceof CopyTask.Delete delete) {
@@ -44,8 +44,9 @@ public final class GarbageIndex {
     }
   }
 
-  private List<Garbage> garbage(SnapshotId id) {
-    return state.find(Garbage.class, Garbage.key(id)).stream().toList();
+  private List<PendingSnapshotDeletion> garbage(SnapshotId id) {
+    return state.find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id)).stream()
+        .toList();
   }
 
   private void enter(SnapshotId id) {
@@ -56,8 +57,8 @@ public final class GarbageIndex {
     }
   }
 
-  private void leave(Garbage garbage) {
-    Groups.remove(waiting, garbage.region(), garbage.snapshotId());
+  private void leave(PendingSnapshotDeletion garbage) {
+    SetMultimaps.remove(waiting, garbage.region(), garbage.snapshotId());
   }
 
   /** Returns the snapshots of a region that no task deletes yet, ordered by id. */

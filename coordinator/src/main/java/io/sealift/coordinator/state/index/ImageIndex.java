@@ -9,7 +9,7 @@ import io.sealift.coordinator.state.ImageStatuses;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
-import io.sealift.coordinator.state.Unusable;
+import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
@@ -56,7 +56,7 @@ public final class ImageIndex {
   // The key of a bucket of images.
   // The status here ignores the region's store and key ring. Otherwise their loss would move every
   // image of the region to another bucket.
-  private record Shelf(AccountId viewer, Relation relation, ImageStatus status) {}
+  private record BucketKey(AccountId viewer, Relation relation, ImageStatus status) {}
 
   /** The statuses of the images that need the region's store and key ring. */
   private static final Set<ImageStatus> INTACT =
@@ -66,19 +66,19 @@ public final class ImageIndex {
           ImageStatus.KEY_DISABLED,
           ImageStatus.KEY_MISSING);
 
-  private record Named(AccountId account, RegionId region, String name)
-      implements Comparable<Named> {
-    private static final Comparator<Named> ORDER =
-        Comparator.comparing(Named::name)
-            .thenComparing(Named::account)
-            .thenComparing(Named::region);
+  private record NameKey(AccountId account, RegionId region, String name)
+      implements Comparable<NameKey> {
+    private static final Comparator<NameKey> ORDER =
+        Comparator.comparing(NameKey::name)
+            .thenComparing(NameKey::account)
+            .thenComparing(NameKey::region);
 
-    static Named of(Image image) {
-      return new Named(image.account(), image.region(), image.attributes().name());
+    static NameKey of(Image image) {
+      return new NameKey(image.account(), image.region(), image.attributes().name());
     }
 
     @Override
-    public int compareTo(Named other) {
+    public int compareTo(NameKey other) {
       return ORDER.compare(this, other);
     }
   }
@@ -86,8 +86,8 @@ public final class ImageIndex {
   private final Entities state;
   private final NameIndex nameIndex;
   private final ShareIndex shareIndex;
-  private final Map<RegionId, Map<Shelf, SortedChunks<Image>>> regions = new TreeMap<>();
-  private final Map<Named, Set<ImageId>> named = new HashMap<>();
+  private final Map<RegionId, Map<BucketKey, ChunkedSortedSet<Image>>> regions = new TreeMap<>();
+  private final Map<NameKey, Set<ImageId>> named = new HashMap<>();
   private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
@@ -105,9 +105,9 @@ public final class ImageIndex {
       keyChanged((RegionKey) before, (RegionKey) after);
     } else if (before instanceof Share || after instanceof Share) {
       shareChanged((Share) before, (Share) after);
-    } else if (after instanceof Snapshot snapshot && Unusable.lacksKey(state, snapshot)) {
+    } else if (after instanceof Snapshot snapshot && UnusableReason.lacksKey(state, snapshot)) {
       // A replay may read an image before its snapshot, so the image's status may change now.
-      reshelve(madeOf(snapshot.snapshotId()));
+      reshelve(usingSnapshot(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
       reshelve(nameIndex.images(id));
@@ -183,38 +183,40 @@ public final class ImageIndex {
     }
     if (image.status() == ImageStatus.AVAILABLE && image.keyReference().isCustomerKey()) {
       underKey.computeIfAbsent(image.keyReference(), key -> new HashSet<>()).add(image.imageId());
-      Unusable.ofKey(state, image)
+      UnusableReason.ofKey(state, image)
           .ifPresent(cause -> otherStatuses.put(image.imageId(), cause.status()));
     }
-    Map<Shelf, SortedChunks<Image>> shelves =
+    Map<BucketKey, ChunkedSortedSet<Image>> shelves =
         regions.computeIfAbsent(image.region(), region -> new HashMap<>());
-    for (Shelf shelf : shelves(image, profile)) {
-      shelves.computeIfAbsent(shelf, key -> new SortedChunks<>(OLDEST_FIRST)).add(image);
+    for (BucketKey shelf : shelves(image, profile)) {
+      shelves.computeIfAbsent(shelf, key -> new ChunkedSortedSet<>(OLDEST_FIRST)).add(image);
     }
-    Groups.add(named, Named.of(image), image.imageId());
-    image.snapshots().forEach(snapshot -> Groups.add(users, snapshot, image.imageId()));
+    SetMultimaps.add(named, NameKey.of(image), image.imageId());
+    image.snapshots().forEach(snapshot -> SetMultimaps.add(users, snapshot, image.imageId()));
   }
 
   private void remove(Image image, ImageProfile profile) {
     shelves(image, profile)
-        .forEach(shelf -> Groups.remove(shelvesIn(image.region()), shelf, image));
-    Groups.remove(underKey, image.keyReference(), image.imageId());
+        .forEach(shelf -> SetMultimaps.remove(shelvesIn(image.region()), shelf, image));
+    SetMultimaps.remove(underKey, image.keyReference(), image.imageId());
     otherStatuses.remove(image.imageId());
-    Groups.removeAdded(named, Named.of(image), image.imageId());
-    image.snapshots().forEach(snapshot -> Groups.removeAdded(users, snapshot, image.imageId()));
+    SetMultimaps.removeAdded(named, NameKey.of(image), image.imageId());
+    image
+        .snapshots()
+        .forEach(snapshot -> SetMultimaps.removeAdded(users, snapshot, image.imageId()));
   }
 
   /**
    * Returns the buckets that list the image. A duplicate does no harm, because buckets are sets.
    */
-  private List<Shelf> shelves(Image image, ImageProfile profile) {
+  private List<BucketKey> shelves(Image image, ImageProfile profile) {
     ImageStatus status =
         otherStatuses.getOrDefault(image.imageId(), ImageStatuses.own(image, profile));
-    List<Shelf> all = new ArrayList<>();
-    all.add(new Shelf(image.account(), Relation.OWN, status));
+    List<BucketKey> all = new ArrayList<>();
+    all.add(new BucketKey(image.account(), Relation.OWN, status));
     for (Share share : sharesInEffect(image)) {
       if (!share.account().equals(image.account())) {
-        all.add(new Shelf(share.account(), Relation.SHARED, status));
+        all.add(new BucketKey(share.account(), Relation.SHARED, status));
       }
     }
     return all;
@@ -232,8 +234,8 @@ public final class ImageIndex {
     List<List<Image>> found = new ArrayList<>();
     for (Relation relation : relations) {
       for (ImageStatus status : stored(region, statuses)) {
-        @Nullable SortedChunks<Image> images =
-            shelvesIn(region).get(new Shelf(viewer, relation, status));
+        @Nullable ChunkedSortedSet<Image> images =
+            shelvesIn(region).get(new BucketKey(viewer, relation, status));
         if (images != null) {
           found.add(images.reversed(image -> image.seenBy(viewer)));
         }
@@ -256,7 +258,7 @@ public final class ImageIndex {
         .toList();
   }
 
-  private Map<Shelf, SortedChunks<Image>> shelvesIn(RegionId region) {
+  private Map<BucketKey, ChunkedSortedSet<Image>> shelvesIn(RegionId region) {
     return regions.getOrDefault(region, Map.of());
   }
 
@@ -264,7 +266,7 @@ public final class ImageIndex {
   private Collection<ImageStatus> stored(RegionId region, Collection<ImageStatus> statuses) {
     EnumSet<ImageStatus> stored = EnumSet.noneOf(ImageStatus.class);
     stored.addAll(statuses);
-    Unusable.ofRegion(state, region)
+    UnusableReason.ofRegion(state, region)
         .ifPresent(
             cause -> {
               stored.removeAll(INTACT);
@@ -285,8 +287,8 @@ public final class ImageIndex {
   public int count(AccountId account, RegionId region) {
     int count = 0;
     for (ImageStatus status : ImageStatus.values()) {
-      @Nullable SortedChunks<Image> images =
-          shelvesIn(region).get(new Shelf(account, Relation.OWN, status));
+      @Nullable ChunkedSortedSet<Image> images =
+          shelvesIn(region).get(new BucketKey(account, Relation.OWN, status));
       count += images == null ? 0 : images.size();
     }
     return count;
@@ -310,11 +312,11 @@ public final class ImageIndex {
   }
 
   public Set<ImageId> named(AccountId account, RegionId region, String name) {
-    return Groups.of(named, new Named(account, region, name));
+    return SetMultimaps.of(named, new NameKey(account, region, name));
   }
 
   /** Returns the images that use a snapshot, ordered by id. */
-  public Set<ImageId> madeOf(SnapshotId snapshotId) {
-    return Groups.of(users, snapshotId);
+  public Set<ImageId> usingSnapshot(SnapshotId snapshotId) {
+    return SetMultimaps.of(users, snapshotId);
   }
 }

@@ -12,8 +12,8 @@ public record Indexes(
     SegmentIndex segments,
     UsageIndex usage,
     AccessKeyIndex accessKeys,
-    WorkIndex work,
-    QueueIndex queue,
+    OpenWorkIndex work,
+    TargetQueue queue,
     TaskIndex tasks,
     SegmentQueue segmentQueue,
     VerificationQueue verifications,
@@ -25,9 +25,9 @@ public record Indexes(
     SnapshotIndex snapshots,
     ShareIndex shares,
     ImageIndex images,
-    HealthIndex health,
+    SnapshotHealthIndex health,
     ContentIndex contents,
-    ProtectionIndex protection,
+    VaultProtectionIndex protection,
     NameIndex names,
     JobIndex jobs,
     StateCounts counts) {
@@ -35,7 +35,7 @@ public record Indexes(
   /** Returns empty indexes that read their entities from this state. */
   public static Indexes of(Entities state) {
     SegmentIndex segments = new SegmentIndex(state);
-    WorkIndex work = new WorkIndex(state, segments);
+    OpenWorkIndex work = new OpenWorkIndex(state, segments);
     TaskIndex tasks = new TaskIndex(state);
     StackIndex stacks = new StackIndex(state);
     ShareIndex shares = new ShareIndex();
@@ -46,7 +46,7 @@ public record Indexes(
         new UsageIndex(state, segments),
         new AccessKeyIndex(state),
         work,
-        new QueueIndex(state),
+        new TargetQueue(state),
         tasks,
         new SegmentQueue(state, work, tasks),
         new VerificationQueue(state, work),
@@ -58,9 +58,9 @@ public record Indexes(
         new SnapshotIndex(state),
         shares,
         images,
-        new HealthIndex(state),
+        new SnapshotHealthIndex(state),
         new ContentIndex(state),
-        new ProtectionIndex(state, images),
+        new VaultProtectionIndex(state, images),
         names,
         new JobIndex(),
         new StateCounts());

@@ -24,18 +24,18 @@ public final class JobIndex {
 
   private record Group(AccountId account, JobState state) {}
 
-  private final Map<Group, SortedChunks<CopyJob>> groups = new HashMap<>();
+  private final Map<Group, ChunkedSortedSet<CopyJob>> groups = new HashMap<>();
 
   JobIndex() {}
 
   void changed(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof CopyJob job) {
-      Groups.remove(groups, new Group(job.account(), job.state()), job);
+      SetMultimaps.remove(groups, new Group(job.account(), job.state()), job);
     }
     if (after instanceof CopyJob job) {
       groups
           .computeIfAbsent(
-              new Group(job.account(), job.state()), key -> new SortedChunks<>(OLDEST_FIRST))
+              new Group(job.account(), job.state()), key -> new ChunkedSortedSet<>(OLDEST_FIRST))
           .add(job);
     }
   }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 
 /**
- * A lazy k-way merge of sorted collections into one sorted list. It merges them only as far as it is read, so a page does
- * not visit the items after it. Confined to one read of the state.
+ * A lazy k-way merge of sorted collections into one sorted list. It merges them only as far as it
+ * is read, so a page does not visit the items after it. Confined to one read of the state.
  */
 public final class MergedList<T> extends AbstractList<T> {
   private record Head<T>(T item, Iterator<T> rest) {}

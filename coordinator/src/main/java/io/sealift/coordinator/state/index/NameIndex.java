@@ -2,7 +2,7 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
-import io.sealift.coordinator.state.NameId;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.NameRecord;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Version;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class NameIndex {
 
   private final Map<VersionId, Set<ImageId>> images = new HashMap<>();
-  private final Map<NameId, Set<Integer>> numbers = new HashMap<>();
-  private final Map<AccountId, SortedChunks<NameId>> names = new HashMap<>();
-  private final NavigableSet<NameId> withRules = new TreeSet<>();
-  private Set<NameId> changed = new LinkedHashSet<>();
+  private final Map<ImageNameId, Set<Integer>> numbers = new HashMap<>();
+  private final Map<AccountId, ChunkedSortedSet<ImageNameId>> names = new HashMap<>();
+  private final NavigableSet<ImageNameId> withRules = new TreeSet<>();
+  private Set<ImageNameId> changed = new LinkedHashSet<>();
 
   NameIndex() {}
 
@@ -63,28 +63,29 @@ public final class NameIndex {
   }
 
   private void add(Image image) {
-    NameId nameId = image.version().nameId();
-    Groups.add(images, image.version(), image.imageId());
-    Groups.add(numbers, nameId, image.version().number());
+    ImageNameId nameId = image.version().nameId();
+    SetMultimaps.add(images, image.version(), image.imageId());
+    SetMultimaps.add(numbers, nameId, image.version().number());
     names
         .computeIfAbsent(
-            nameId.account(), account -> new SortedChunks<NameId>(Comparator.reverseOrder()))
+            nameId.account(),
+            account -> new ChunkedSortedSet<ImageNameId>(Comparator.reverseOrder()))
         .add(nameId);
   }
 
   private void remove(Image image) {
-    NameId nameId = image.version().nameId();
-    Groups.removeAdded(images, image.version(), image.imageId());
+    ImageNameId nameId = image.version().nameId();
+    SetMultimaps.removeAdded(images, image.version(), image.imageId());
     if (images.get(image.version()) == null) {
-      Groups.removeAdded(numbers, nameId, image.version().number());
+      SetMultimaps.removeAdded(numbers, nameId, image.version().number());
     }
     if (numbers.get(nameId) == null) {
-      Groups.remove(names, nameId.account(), nameId);
+      SetMultimaps.remove(names, nameId.account(), nameId);
     }
     mark(nameId);
   }
 
-  private void mark(NameId nameId) {
+  private void mark(ImageNameId nameId) {
     if (withRules.contains(nameId)) {
       changed.add(nameId);
     }
@@ -92,33 +93,33 @@ public final class NameIndex {
 
   /** Returns a version's images, ordered by id. */
   public Set<ImageId> images(VersionId version) {
-    return Groups.of(images, version);
+    return SetMultimaps.of(images, version);
   }
 
   /** Returns the numbers that have an image, the highest first. */
-  public Stream<Integer> numbers(NameId nameId) {
-    return Groups.descending(numbers, nameId);
+  public Stream<Integer> numbers(ImageNameId nameId) {
+    return SetMultimaps.descending(numbers, nameId);
   }
 
   /**
    * Returns an account's names that have an image, in alphabetical order. Do not keep the list
    * after the read.
    */
-  public List<NameId> of(AccountId account) {
-    @Nullable SortedChunks<NameId> own = names.get(account);
+  public List<ImageNameId> of(AccountId account) {
+    @Nullable ChunkedSortedSet<ImageNameId> own = names.get(account);
     return own == null ? List.of() : own.reversed(same -> same);
   }
 
   /** Returns the names with a rule, in order. The set is a live view. */
-  public NavigableSet<NameId> withRules() {
+  public NavigableSet<ImageNameId> withRules() {
     return Collections.unmodifiableNavigableSet(withRules);
   }
 
   /**
    * Returns the names with a rule that have changed, and forgets them. Only the engine may call it.
    */
-  public Set<NameId> takeChanged() {
-    Set<NameId> taken = changed;
+  public Set<ImageNameId> takeChanged() {
+    Set<ImageNameId> taken = changed;
     changed = new LinkedHashSet<>();
     return taken;
   }

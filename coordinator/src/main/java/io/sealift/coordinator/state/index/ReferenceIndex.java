@@ -3,7 +3,6 @@ package io.sealift.coordinator.state.index;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entities;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Hop;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
@@ -11,6 +10,7 @@ import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Repair;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.SourceOverride;
 import io.sealift.coordinator.state.Stack;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
@@ -40,23 +40,23 @@ import org.jspecify.annotations.Nullable;
 public final class ReferenceIndex {
   private record Source(ComparableId<?> id) {}
 
-  private record OwnSource(AccountId account, ComparableId<?> id) {}
+  private record SourceOfAccount(AccountId account, ComparableId<?> id) {}
 
-  private record Awaited(RegionId hub) {}
+  private record AwaitedHub(RegionId hub) {}
 
   private record Group(AccountId account, String id) {}
 
-  private record OwnCopy(AccountId account, ImageId image, RegionId target) {}
+  private record CopyOfAccount(AccountId account, ImageId image, RegionId target) {}
 
   private record StackName(AccountId account, String region, String name) {}
 
-  private record Stacks(AccountId account) {}
+  private record StacksOfAccount(AccountId account) {}
 
-  private record OwnKeys(RegionId region) {}
+  private record RegionOwnedKeys(RegionId region) {}
 
-  private record Keys(RegionId region) {}
+  private record KeysOfRegion(RegionId region) {}
 
-  private record Aliased(KeyId key) {}
+  private record AliasesOfKey(KeyId key) {}
 
   private final Entities state;
 
@@ -74,7 +74,7 @@ public final class ReferenceIndex {
   }
 
   void changed(String key, @Nullable Entity before, @Nullable Entity after) {
-    references(before, reference -> Groups.remove(referrers, reference, key));
+    references(before, reference -> SetMultimaps.remove(referrers, reference, key));
     references(after, reference -> add(reference, key));
     updateSources(before);
     updateSources(after);
@@ -91,7 +91,7 @@ public final class ReferenceIndex {
     SnapshotProfile profile = SnapshotProfile.of(state, id);
     snapshotGroups
         .getOrDefault(id, Optional.empty())
-        .ifPresent(old -> Groups.remove(referrers, old, profile.key()));
+        .ifPresent(old -> SetMultimaps.remove(referrers, old, profile.key()));
     snapshotGroups.remove(id);
     if (profile.resourceGroup().isPresent()) {
       Optional<Group> group =
@@ -110,10 +110,13 @@ public final class ReferenceIndex {
   private void references(@Nullable Entity entity, Consumer<Object> each) {
     if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
       Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
-          .forEach(id -> List.of(new Source(id), new OwnSource(job.account(), id)).forEach(each));
+          .forEach(
+              id -> List.of(new Source(id), new SourceOfAccount(job.account(), id)).forEach(each));
       job.sourceRegion().map(Source::new).ifPresent(each);
       for (RegionId region : job.targets()) {
-        job.sourceImage().map(image -> new OwnCopy(job.account(), image, region)).ifPresent(each);
+        job.sourceImage()
+            .map(image -> new CopyOfAccount(job.account(), image, region))
+            .ifPresent(each);
       }
     } else if (entity instanceof TargetCopy target && !target.state().isEnd()) {
       List.of(target.account(), target.keyReference(), target.region()).forEach(each);
@@ -131,9 +134,9 @@ public final class ReferenceIndex {
     }
   }
 
-  private static void hopReferences(TargetCopy target, Hop hop, Consumer<Object> each) {
+  private static void hopReferences(TargetCopy target, SourceOverride hop, Consumer<Object> each) {
     each.accept(new Source(hop.via()));
-    target.awaitedHub().map(Awaited::new).ifPresent(each);
+    target.awaitedHub().map(AwaitedHub::new).ifPresent(each);
     hop.copy()
         .ifPresent(
             copy -> {
@@ -142,7 +145,7 @@ public final class ReferenceIndex {
                   .distinct()
                   .forEach(
                       id ->
-                          List.of(new Source(id), new OwnSource(target.account(), id))
+                          List.of(new Source(id), new SourceOfAccount(target.account(), id))
                               .forEach(each));
             });
   }
@@ -151,18 +154,18 @@ public final class ReferenceIndex {
     if (entity instanceof Image image) {
       image.attributes().resourceGroup().map(id -> new Group(image.account(), id)).ifPresent(each);
     } else if (entity instanceof Stack stack) {
-      each.accept(new Stacks(stack.account()));
+      each.accept(new StacksOfAccount(stack.account()));
       if (!stack.isDeleted()) {
         stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(each);
         each.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
       }
     } else if (entity instanceof RegionKey key) {
-      each.accept(new Keys(key.description().region()));
+      each.accept(new KeysOfRegion(key.description().region()));
       if (key.isOfRegion()) {
-        each.accept(new OwnKeys(key.description().region()));
+        each.accept(new RegionOwnedKeys(key.description().region()));
       }
     } else if (entity instanceof KeyAlias alias) {
-      each.accept(new Aliased(alias.keyId()));
+      each.accept(new AliasesOfKey(alias.keyId()));
     }
   }
 
@@ -180,7 +183,7 @@ public final class ReferenceIndex {
     if (isCopied(source.snapshotId())) {
       add(source.keyReference(), source.key());
     } else {
-      Groups.remove(referrers, source.keyReference(), source.key());
+      SetMultimaps.remove(referrers, source.keyReference(), source.key());
     }
   }
 
@@ -207,18 +210,18 @@ public final class ReferenceIndex {
 
   /** Returns the account's open targets that copy an image or a snapshot, ordered by job. */
   public Stream<TargetCopy> copiesOf(ComparableId<?> source, AccountId account) {
-    return openTargets(new OwnSource(account, source));
+    return openTargets(new SourceOfAccount(account, source));
   }
 
   /** Returns the account's open targets that copy an image to a region, ordered by job. */
   public Stream<TargetCopy> copiesOf(ImageId source, AccountId account, RegionId target) {
-    return openTargets(new OwnCopy(account, source, target))
+    return openTargets(new CopyOfAccount(account, source, target))
         .filter(open -> open.region().equals(target));
   }
 
   /** Returns the targets that wait until this hub has their image. */
   public Stream<TargetCopy> waitingFor(RegionId hub) {
-    return referring(TargetCopy.class, new Awaited(hub));
+    return referring(TargetCopy.class, new AwaitedHub(hub));
   }
 
   public Stream<TargetCopy> targetsOf(AccountId account) {
@@ -264,20 +267,20 @@ public final class ReferenceIndex {
 
   /** Counts the account's stacks, including the deleted ones that are still shown. */
   public int stacksOf(AccountId account) {
-    return referrers.getOrDefault(new Stacks(account), Set.of()).size();
+    return referrers.getOrDefault(new StacksOfAccount(account), Set.of()).size();
   }
 
   public int ownKeys(RegionId region) {
-    return referrers.getOrDefault(new OwnKeys(region), Set.of()).size();
+    return referrers.getOrDefault(new RegionOwnedKeys(region), Set.of()).size();
   }
 
   /** Returns all keys of a region, ordered by id. */
   public List<RegionKey> keysIn(RegionId region) {
-    return referring(RegionKey.class, new Keys(region)).toList();
+    return referring(RegionKey.class, new KeysOfRegion(region)).toList();
   }
 
   public List<KeyAlias> aliasesOf(KeyId key) {
-    return referring(KeyAlias.class, new Aliased(key)).toList();
+    return referring(KeyAlias.class, new AliasesOfKey(key)).toList();
   }
 
   /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */

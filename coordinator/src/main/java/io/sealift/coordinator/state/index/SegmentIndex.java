@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * and their total sizes. The sizes of committed snapshots come from their own records.
  */
 public final class SegmentIndex {
-  private static final class Sealed {
-    static final Sealed NONE = new Sealed();
+  private static final class SegmentTotals {
+    static final SegmentTotals NONE = new SegmentTotals();
     final TreeMap<Integer, SegmentReceipt> receipts = new TreeMap<>();
     long plainBytes;
     long storedBytes;
@@ -31,7 +31,7 @@ public final class SegmentIndex {
   }
 
   private final Entities state;
-  private final Map<SnapshotId, Sealed> snapshots = new HashMap<>();
+  private final Map<SnapshotId, SegmentTotals> snapshots = new HashMap<>();
 
   SegmentIndex(Entities state) {
     this.state = state;
@@ -42,7 +42,8 @@ public final class SegmentIndex {
       remove(removed);
     }
     if (after instanceof SealedSegment added) {
-      Sealed sealed = snapshots.computeIfAbsent(added.snapshotId(), id -> new Sealed());
+      SegmentTotals sealed =
+          snapshots.computeIfAbsent(added.snapshotId(), id -> new SegmentTotals());
       sealed.receipts.put(added.receipt().segment(), added.receipt());
       sealed.plainBytes += added.receipt().plainBytes();
       sealed.storedBytes += added.receipt().storedBytes();
@@ -51,7 +52,7 @@ public final class SegmentIndex {
   }
 
   private void remove(SealedSegment removed) {
-    @Nullable Sealed sealed = snapshots.get(removed.snapshotId());
+    @Nullable SegmentTotals sealed = snapshots.get(removed.snapshotId());
     if (sealed == null) {
       return;
     }
@@ -69,7 +70,7 @@ public final class SegmentIndex {
    * snapshot has none at all.
    */
   public NavigableMap<Integer, SegmentReceipt> of(SnapshotId snapshotId) {
-    @Nullable Sealed sealed = snapshots.get(snapshotId);
+    @Nullable SegmentTotals sealed = snapshots.get(snapshotId);
     return sealed == null
         ? Collections.emptyNavigableMap()
         : Collections.unmodifiableNavigableMap(sealed.receipts);
@@ -117,8 +118,8 @@ public final class SegmentIndex {
         .orElseGet(() -> sealed(snapshotId).transferredBytes);
   }
 
-  private Sealed sealed(SnapshotId snapshotId) {
-    return snapshots.getOrDefault(snapshotId, Sealed.NONE);
+  private SegmentTotals sealed(SnapshotId snapshotId) {
+    return snapshots.getOrDefault(snapshotId, SegmentTotals.NONE);
   }
 
   /**

@@ -79,11 +79,11 @@ public final class SegmentQueue {
   }
 
   /** A target that is being created, as it was when this index last looked at it. */
-  private record Creating(
+  private record RunningTarget(
       AccountId account, boolean isLimited, boolean isQueued, Candidate candidate) {
-    static Creating unseen(TargetCopy target) {
+    static RunningTarget unseen(TargetCopy target) {
       Candidate candidate = new Candidate(0, 0, target.createdAt(), target.id());
-      return new Creating(target.account(), false, false, candidate);
+      return new RunningTarget(target.account(), false, false, candidate);
     }
 
     Kind kind() {
@@ -93,12 +93,12 @@ public final class SegmentQueue {
       return candidate.tasks() == 0 ? Kind.FIRST_LIMITED : Kind.FURTHER_LIMITED;
     }
 
-    Creating withoutSegments() {
-      return new Creating(account, isLimited, false, candidate);
+    RunningTarget withoutSegments() {
+      return new RunningTarget(account, isLimited, false, candidate);
     }
   }
 
-  private static final class Account {
+  private static final class AccountQueue {
     final Map<Kind, NavigableSet<Candidate>> queues = new EnumMap<>(Kind.class);
     int tasks;
 
@@ -107,20 +107,20 @@ public final class SegmentQueue {
     }
   }
 
-  private static final class Region {
-    final Map<AccountId, Account> accounts = new HashMap<>();
+  private static final class RegionQueue {
+    final Map<AccountId, AccountQueue> accounts = new HashMap<>();
     final Map<Kind, NavigableSet<Rank>> ranks = new EnumMap<>(Kind.class);
     final NavigableSet<CopyJobId> limitedJobs = new TreeSet<>();
     int limitedTasks;
 
-    void replace(@Nullable Creating before, @Nullable Creating after) {
+    void replace(@Nullable RunningTarget before, @Nullable RunningTarget after) {
       AccountId id = (after == null ? Objects.requireNonNull(before) : after).account();
-      Account account = accounts.computeIfAbsent(id, key -> new Account());
+      AccountQueue account = accounts.computeIfAbsent(id, key -> new AccountQueue());
       account.forEachRank((kind, rank) -> queue(ranks, kind).remove(rank));
       if (before != null) {
         count(account, before, -before.candidate().tasks());
         limitedJobs.remove(before.candidate().id().jobId());
-        Groups.remove(account.queues, before.kind(), before.candidate());
+        SetMultimaps.remove(account.queues, before.kind(), before.candidate());
       }
       if (after != null) {
         count(account, after, after.candidate().tasks());
@@ -137,7 +137,7 @@ public final class SegmentQueue {
       }
     }
 
-    private void count(Account account, Creating target, int tasks) {
+    private void count(AccountQueue account, RunningTarget target, int tasks) {
       account.tasks += tasks;
       limitedTasks += target.isLimited() ? tasks : 0;
     }
@@ -161,9 +161,9 @@ public final class SegmentQueue {
 
   private final Entities state;
   private final TaskIndex taskIndex;
-  private final WorkIndex workIndex;
-  private final Map<TargetId, Creating> creating = new HashMap<>();
-  private final TreeMap<RegionId, Region> regions = new TreeMap<>();
+  private final OpenWorkIndex workIndex;
+  private final Map<TargetId, RunningTarget> creating = new HashMap<>();
+  private final TreeMap<RegionId, RegionQueue> regions = new TreeMap<>();
 
   /**
    * The targets being created that have changed since this index last looked at them. A hash table
@@ -171,7 +171,7 @@ public final class SegmentQueue {
    */
   private final Set<TargetId> changed = new TreeSet<>();
 
-  SegmentQueue(Entities state, WorkIndex workIndex, TaskIndex taskIndex) {
+  SegmentQueue(Entities state, OpenWorkIndex workIndex, TaskIndex taskIndex) {
     this.state = state;
     this.workIndex = workIndex;
     this.taskIndex = taskIndex;
@@ -187,7 +187,7 @@ public final class SegmentQueue {
       job.targets().forEach(region -> changed(new TargetId(job.jobId(), region)));
     } else if (after instanceof TargetCopy target
         && target.state() instanceof TargetState.Creating) {
-      creating.computeIfAbsent(target.id(), id -> Creating.unseen(target));
+      creating.computeIfAbsent(target.id(), id -> RunningTarget.unseen(target));
       changed.add(target.id());
     } else if (before instanceof TargetCopy target) {
       changed.remove(target.id());
@@ -201,10 +201,10 @@ public final class SegmentQueue {
     }
   }
 
-  private void replace(TargetId id, @Nullable Creating after) {
-    @Nullable Creating before = after == null ? creating.remove(id) : creating.put(id, after);
+  private void replace(TargetId id, @Nullable RunningTarget after) {
+    @Nullable RunningTarget before = after == null ? creating.remove(id) : creating.put(id, after);
     if (before != null || after != null) {
-      regions.computeIfAbsent(id.region(), region -> new Region()).replace(before, after);
+      regions.computeIfAbsent(id.region(), region -> new RegionQueue()).replace(before, after);
     }
   }
 
@@ -220,7 +220,7 @@ public final class SegmentQueue {
               && limit.filter(rate -> tasks >= rate.segmentsAtOnce()).isEmpty();
       replace(
           id,
-          new Creating(
+          new RunningTarget(
               target.account(),
               limit.isPresent(),
               isQueued,
@@ -238,7 +238,7 @@ public final class SegmentQueue {
    */
   public Optional<TargetId> next(RegionId region, int mostLimited, int besideSlots) {
     lookAgain();
-    @Nullable Region queue = regions.get(region);
+    @Nullable RegionQueue queue = regions.get(region);
     while (queue != null) {
       Optional<TargetId> next = queue.next(mostLimited, besideSlots);
       if (next.isEmpty() || !workIndex.pending(next.get()).isEmpty()) {
@@ -252,14 +252,14 @@ public final class SegmentQueue {
 
   public int limitedTasks(RegionId region) {
     lookAgain();
-    @Nullable Region queue = regions.get(region);
+    @Nullable RegionQueue queue = regions.get(region);
     return queue == null ? 0 : queue.limitedTasks;
   }
 
   /** Returns the jobs with a rate limit that copy to the region now, ordered by id. */
   public NavigableSet<CopyJobId> limitedJobs(RegionId region) {
     lookAgain();
-    @Nullable Region queue = regions.get(region);
+    @Nullable RegionQueue queue = regions.get(region);
     return queue == null
         ? Collections.emptyNavigableSet()
         : Collections.unmodifiableNavigableSet(queue.limitedJobs);

@@ -4,8 +4,8 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
-import io.sealift.model.Right;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +29,7 @@ public final class ShareIndex {
   /** {@link ImageIndex} calls this, because it needs the shares before and after the change. */
   void changed(@Nullable Share before, @Nullable Share after) {
     if (before != null) {
-      Groups.remove(shares, before.subject(), before);
+      SetMultimaps.remove(shares, before.subject(), before);
     }
     if (after != null) {
       List<Share> group = shares.computeIfAbsent(after.subject(), any -> new ArrayList<>());
@@ -62,11 +62,12 @@ public final class ShareIndex {
 
   /**
    * Returns the rights that a ticket needs from shares. They are those of the widest share, because
-   * no narrower one can outlive it. 
- *
- * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no share
+   * no narrower one can outlive it.
+   *
+   * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no
+   *     share
    */
-  public Set<Right> rights(AccountId reader, Image image) {
+  public Set<AccessRight> rights(AccountId reader, Image image) {
     return image.account().equals(reader)
         ? Set.of()
         : of(image).stream()

@@ -30,7 +30,7 @@ public final class SnapshotIndex {
   private static final Comparator<Snapshot> OLDEST_FIRST = NEWEST_FIRST.reversed();
 
   private final Entities state;
-  private final Map<RegionId, Map<AccountId, SortedChunks<Snapshot>>> regions = new HashMap<>();
+  private final Map<RegionId, Map<AccountId, ChunkedSortedSet<Snapshot>>> regions = new HashMap<>();
 
   /** The snapshots of each disk, by the snapshot that the disk was imported into. */
   private final Map<SnapshotId, Set<SnapshotId>> ofDisks = new HashMap<>();
@@ -47,15 +47,15 @@ public final class SnapshotIndex {
       regions.computeIfPresent(
           snapshot.region(),
           (region, accounts) -> {
-            Groups.remove(accounts, snapshot.account(), snapshot);
+            SetMultimaps.remove(accounts, snapshot.account(), snapshot);
             return accounts.isEmpty() ? null : accounts;
           });
-      source(snapshot).ifPresent(id -> Groups.remove(ofDisks, id, snapshot.snapshotId()));
+      source(snapshot).ifPresent(id -> SetMultimaps.remove(ofDisks, id, snapshot.snapshotId()));
     }
     if (after instanceof Snapshot snapshot) {
       regions
           .computeIfAbsent(snapshot.region(), region -> new HashMap<>())
-          .computeIfAbsent(snapshot.account(), account -> new SortedChunks<>(OLDEST_FIRST))
+          .computeIfAbsent(snapshot.account(), account -> new ChunkedSortedSet<>(OLDEST_FIRST))
           .add(snapshot);
       place(snapshot);
     }
@@ -80,7 +80,7 @@ public final class SnapshotIndex {
   }
 
   private void place(Snapshot snapshot) {
-    source(snapshot).ifPresent(id -> Groups.remove(ofDisks, id, snapshot.snapshotId()));
+    source(snapshot).ifPresent(id -> SetMultimaps.remove(ofDisks, id, snapshot.snapshotId()));
     takenOf(snapshot)
         .ifPresent(
             id -> ofDisks.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
@@ -120,7 +120,7 @@ public final class SnapshotIndex {
    * Returns the account's snapshots in a region, newest first. Do not keep the list after the read.
    */
   public List<Snapshot> newest(AccountId account, RegionId region) {
-    @Nullable SortedChunks<Snapshot> snapshots =
+    @Nullable ChunkedSortedSet<Snapshot> snapshots =
         regions.getOrDefault(region, Map.of()).get(account);
     return snapshots == null ? List.of() : snapshots.reversed(same -> same);
   }
@@ -137,7 +137,7 @@ public final class SnapshotIndex {
   /** Returns all snapshots of a region, ordered by id. */
   public List<Snapshot> in(RegionId region) {
     return regions.getOrDefault(region, Map.of()).values().stream()
-        .flatMap(SortedChunks::stream)
+        .flatMap(ChunkedSortedSet::stream)
         .sorted(Comparator.comparing(Snapshot::snapshotId))
         .toList();
   }

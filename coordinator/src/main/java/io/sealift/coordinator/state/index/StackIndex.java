@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StackIndex {
   /** A stack with its entry in one of the two queues, if it has one. */
-  private record Placed(Stack stack, Optional<Timed<CopyJobId>> entry) {}
+  private record QueuedStack(Stack stack, Optional<TimestampedId<CopyJobId>> entry) {}
 
   private final Entities state;
-  private final Map<CopyJobId, Placed> stacks = new HashMap<>();
-  private final NavigableSet<Timed<CopyJobId>> deleted = new TreeSet<>();
+  private final Map<CopyJobId, QueuedStack> stacks = new HashMap<>();
+  private final NavigableSet<TimestampedId<CopyJobId>> deleted = new TreeSet<>();
 
   /** The stacks that must roll back, and then those with a deadline. */
-  private final NavigableSet<Timed<CopyJobId>> deadlines = new TreeSet<>();
+  private final NavigableSet<TimestampedId<CopyJobId>> deadlines = new TreeSet<>();
 
   StackIndex(Entities state) {
     this.state = state;
@@ -58,18 +58,19 @@ public final class StackIndex {
   }
 
   private Optional<Stack> leave(CopyJobId id) {
-    Optional<Placed> placed = Optional.ofNullable(stacks.remove(id));
+    Optional<QueuedStack> placed = Optional.ofNullable(stacks.remove(id));
     placed.ifPresent(found -> found.entry().ifPresent(queue(found.stack())::remove));
-    return placed.map(Placed::stack);
+    return placed.map(QueuedStack::stack);
   }
 
   private void enter(Stack stack) {
-    Optional<Timed<CopyJobId>> entry = time(stack).map(at -> new Timed<>(at, stack.jobId()));
+    Optional<TimestampedId<CopyJobId>> entry =
+        time(stack).map(at -> new TimestampedId<>(at, stack.jobId()));
     entry.ifPresent(queue(stack)::add);
-    stacks.put(stack.jobId(), new Placed(stack, entry));
+    stacks.put(stack.jobId(), new QueuedStack(stack, entry));
   }
 
-  private NavigableSet<Timed<CopyJobId>> queue(Stack stack) {
+  private NavigableSet<TimestampedId<CopyJobId>> queue(Stack stack) {
     return stack.isDeleted() ? deleted : deadlines;
   }
 
@@ -133,9 +134,9 @@ public final class StackIndex {
     return deleted.isEmpty() ? Optional.empty() : Optional.of(deleted.last().at());
   }
 
-  private Stream<Stack> before(NavigableSet<Timed<CopyJobId>> queue, Instant time) {
-    return Timed.before(queue, time)
+  private Stream<Stack> before(NavigableSet<TimestampedId<CopyJobId>> queue, Instant time) {
+    return TimestampedId.before(queue, time)
         .flatMap(entry -> Stream.ofNullable(stacks.get(entry.id())))
-        .map(Placed::stack);
+        .map(QueuedStack::stack);
   }
 }

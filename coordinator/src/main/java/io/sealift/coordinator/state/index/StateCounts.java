@@ -2,7 +2,7 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Follower;
+import io.sealift.coordinator.state.FollowingHost;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.TargetCopy;
@@ -52,7 +52,7 @@ public final class StateCounts {
       holdsInRegions.merge(hold.region(), more, StateCounts::sum);
       hold.accessKeys()
           .forEach(key -> holdBytesOfKeys.merge(key, more * hold.bytes(), StateCounts::sum));
-    } else if (entity instanceof Follower host) {
+    } else if (entity instanceof FollowingHost host) {
       reportBytes.merge(
           Map.entry(host.account(), host.report().region()), more * host.bytes(), StateCounts::sum);
     } else if (entity instanceof TargetCopy target) {
@@ -76,7 +76,10 @@ public final class StateCounts {
     return Collections.unmodifiableMap(targets);
   }
 
-  /** Counts the finished images that use a key. That includes damaged and lost ones, because they need their key to be checked or found again. */
+  /**
+   * Counts the finished images that use a key. That includes damaged and lost ones, because they
+   * need their key to be checked or found again.
+   */
   public long finishedImages(KeyReference key) {
     return images.getOrDefault(key, 0L);
   }
@@ -100,7 +103,7 @@ public final class StateCounts {
     return holdBytesOfKeys.getOrDefault(accessKeyId, 0L);
   }
 
-  /** The sum of {@link Follower#bytes} for an account's hosts in a region. */
+  /** The sum of {@link FollowingHost#bytes} for an account's hosts in a region. */
   public long reportBytes(AccountId account, RegionId region) {
     return reportBytes.getOrDefault(Map.entry(account, region), 0L);
   }

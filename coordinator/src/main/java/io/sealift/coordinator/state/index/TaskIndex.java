@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskIndex {
   /** The tasks of a target that an outage blocks, for example because its source has no agents. */
   private static final class Outage {
-    final NavigableSet<Timed<TaskId>> parked = new TreeSet<>();
+    final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
     int published;
 
     int size() {
@@ -31,12 +31,12 @@ public final class TaskIndex {
   }
 
   private final Entities state;
-  private final NavigableSet<Timed<TaskId>> published = new TreeSet<>();
-  private final NavigableSet<Timed<TaskId>> parked = new TreeSet<>();
+  private final NavigableSet<TimestampedId<TaskId>> published = new TreeSet<>();
+  private final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
 
   /** For each outage without a published task, the task that tests next whether it is over. */
-  private final NavigableSet<Timed<TaskId>> tests = new TreeSet<>();
+  private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
 
   TaskIndex(Entities state) {
     this.state = state;
@@ -59,11 +59,11 @@ public final class TaskIndex {
     }
   }
 
-  private static Timed<TaskId> timed(CopyTask task) {
-    return new Timed<>(task.phaseSince(), task.taskId());
+  private static TimestampedId<TaskId> timed(CopyTask task) {
+    return new TimestampedId<>(task.phaseSince(), task.taskId());
   }
 
-  private NavigableSet<Timed<TaskId>> queue(CopyTask task) {
+  private NavigableSet<TimestampedId<TaskId>> queue(CopyTask task) {
     return task.phase() == CopyTask.Phase.PARKED ? parked : published;
   }
 

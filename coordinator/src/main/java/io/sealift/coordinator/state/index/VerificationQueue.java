@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /** Derived index: each region's unfinished verifications, with and without a task. */
 public final class VerificationQueue {
   private final Entities state;
-  private final WorkIndex workIndex;
+  private final OpenWorkIndex workIndex;
 
   /** The verifications without a task. */
-  private final Map<CopyJobId, Timed<TargetId>> queued = new HashMap<>();
+  private final Map<CopyJobId, TimestampedId<TargetId>> queued = new HashMap<>();
 
-  private final Map<RegionId, NavigableSet<Timed<TargetId>>> waiting = new HashMap<>();
+  private final Map<RegionId, NavigableSet<TimestampedId<TargetId>>> waiting = new HashMap<>();
   private final Map<RegionId, Set<TargetId>> working = new HashMap<>();
 
-  VerificationQueue(Entities state, WorkIndex workIndex) {
+  VerificationQueue(Entities state, OpenWorkIndex workIndex) {
     this.state = state;
     this.workIndex = workIndex;
   }
@@ -43,18 +43,18 @@ public final class VerificationQueue {
   }
 
   private void update(TargetId id) {
-    @Nullable Timed<TargetId> before = queued.remove(id.jobId());
+    @Nullable TimestampedId<TargetId> before = queued.remove(id.jobId());
     if (before != null) {
-      Groups.remove(waiting, id.region(), before);
+      SetMultimaps.remove(waiting, id.region(), before);
     }
-    Groups.remove(working, id.region(), id);
+    SetMultimaps.remove(working, id.region(), id);
     state
         .operation(id.jobId())
         .filter(found -> found.readsImage() && found.state() == OperationState.RUNNING)
-        .ifPresent(operation -> add(new Timed<>(operation.createdAt(), id)));
+        .ifPresent(operation -> add(new TimestampedId<>(operation.createdAt(), id)));
   }
 
-  private void add(Timed<TargetId> verification) {
+  private void add(TimestampedId<TargetId> verification) {
     TargetId id = verification.id();
     if (workIndex.tasksOf(id).isEmpty()) {
       queued.put(id.jobId(), verification);
@@ -76,6 +76,6 @@ public final class VerificationQueue {
 
   /** Returns the verifications in the region that have a task. */
   public Set<TargetId> working(RegionId region) {
-    return Groups.of(working, region);
+    return SetMultimaps.of(working, region);
   }
 }

@@ -57,7 +57,7 @@ class ManyImagesTest {
   }
 
   private Paging.Page<Image> page() {
-    return Paging.numbered(asked, ImageFilter.of(asked, EAST, ALICE).images(state));
+    return Paging.byNumber(asked, ImageFilter.of(asked, EAST, ALICE).images(state));
   }
 
   private long bytesPerPage() {

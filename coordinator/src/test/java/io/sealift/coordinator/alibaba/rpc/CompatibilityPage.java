@@ -2,7 +2,7 @@ package io.sealift.coordinator.alibaba.rpc;
 
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Honoured;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Ignored;
-import io.sealift.coordinator.alibaba.rpc.ParameterRule.Need;
+import io.sealift.coordinator.alibaba.rpc.ParameterRule.Optionality;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule.Refused;
 import java.util.Comparator;
 import java.util.List;
@@ -29,9 +29,9 @@ public final class CompatibilityPage {
 
   private CompatibilityPage() {}
 
-  public static String write(RpcActions actions) {
+  public static String write(RpcActionRegistry actions) {
     StringBuilder page = new StringBuilder(HEAD);
-    for (Product product : Product.values()) {
+    for (AlibabaProduct product : AlibabaProduct.values()) {
       page.append("\n## %s %s%n".formatted(product.title(), product.version()));
       List<ActionSpec> specs =
           actions.all().stream()
@@ -45,8 +45,12 @@ public final class CompatibilityPage {
 
   private static String section(ActionSpec spec) {
     StringBuilder section = new StringBuilder("\n### %s%n%n".formatted(spec.name()));
-    line(section, "required", spec, rule -> isHonoured(rule, Need.REQUIRED));
-    line(section, "optional", spec, rule -> isHonoured(rule, Need.OPTIONAL) && !isAdded(rule));
+    line(section, "required", spec, rule -> isHonoured(rule, Optionality.REQUIRED));
+    line(
+        section,
+        "optional",
+        spec,
+        rule -> isHonoured(rule, Optionality.OPTIONAL) && !isAdded(rule));
     line(section, "added", spec, CompatibilityPage::isAdded);
     for (ParameterRule rule : spec.rules()) {
       if (rule.treatment() instanceof Ignored && !rule.note().equals(ActionSpec.LEGACY)) {
@@ -75,7 +79,7 @@ public final class CompatibilityPage {
     }
   }
 
-  private static boolean isHonoured(ParameterRule rule, Need need) {
+  private static boolean isHonoured(ParameterRule rule, Optionality need) {
     return rule.treatment() instanceof Honoured honoured && honoured.need() == need;
   }
 

@@ -41,14 +41,15 @@ final class EndpointScanner extends TreePathScanner<@Nullable Void, ObjectNode> 
     Element method = element(getCurrentPath());
     TypeMirror result = sources.trees().getTypeMirror(getCurrentPath());
     switch (method.getEnclosingElement().getSimpleName() + "." + method.getSimpleName()) {
-      case "Call.id" ->
+      case "RestCall.id" ->
           parameter("path", call.getArguments().get(0), schemas.of(result), operation);
-      case "Call.header" ->
+      case "RestCall.header" ->
           parameter("header", call.getArguments().get(0), schema("string"), operation);
-      case "Call.query" -> query(result, operation);
-      case "Call.body" -> body(result, operation);
-      case "Call.requireNoBody" -> body(sources.type(Empty.class.getName()).asType(), operation);
-      case "Call.requireAdministrator" ->
+      case "RestCall.query" -> query(result, operation);
+      case "RestCall.body" -> body(result, operation);
+      case "RestCall.requireNoBody" ->
+          body(sources.type(Empty.class.getName()).asType(), operation);
+      case "RestCall.requireAdministrator" ->
           operation.put("summary", operation.path("summary").asText() + " (administrators only)");
       case "Response.ok" -> answer(200, type(call.getArguments().get(0)), operation);
       case "Response.accepted" -> answer(202, type(call.getArguments().get(0)), operation);

@@ -150,7 +150,7 @@ public final class OpenApiPage {
 
   /** No endpoint reads this parameter, because the request's handler does it for all. */
   private static void addAccount(ApiRoute<?, ?> route, ObjectNode operation) {
-    if (Permissions.isForOwner(route.toString())
+    if (Permissions.allowsImpersonation(route.toString())
         && !operation.path("parameters").findValuesAsText("name").contains("account")) {
       operation
           .withArray("/parameters")

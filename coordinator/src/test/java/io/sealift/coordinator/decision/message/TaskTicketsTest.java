@@ -26,9 +26,9 @@ class TaskTicketsTest {
   private static final CopyJobId JOB = new CopyJobId("j-1");
   private static final SourceSnapshot SOURCE =
       new SourceSnapshot(NORTH, new SnapshotId("s-1"), new SealId("c-1"));
-  private static final Optional<TransferTicket.Older> OLDER =
+  private static final Optional<TransferTicket.PatchBase> OLDER =
       Optional.of(
-          new TransferTicket.Older(new SnapshotId("s-2"), Optional.of(new SnapshotId("s-3"))));
+          new TransferTicket.PatchBase(new SnapshotId("s-2"), Optional.of(new SnapshotId("s-3"))));
   private static final CopyTask TASK =
       new CopyTask(
           new TaskId("t-1"),

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageProfile;
 import io.sealift.coordinator.state.ImageProfile.Status;
 import io.sealift.coordinator.state.ImageProfile.Traits;
 import io.sealift.coordinator.state.ImageStatuses;
-import io.sealift.coordinator.state.NameId;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Share.Subject;
 import io.sealift.coordinator.state.VersionId;
@@ -145,7 +145,7 @@ class ImageIndexTest {
             account,
             REGIONS.get(number / 2 % 2),
             statuses.get(random.nextInt(statuses.size())));
-    NameId nameId = image.version().nameId();
+    ImageNameId nameId = image.version().nameId();
     List<Subject> subjects =
         List.of(
             Subject.of(image.imageId()),
@@ -194,7 +194,7 @@ class ImageIndexTest {
                   .filter(image -> image.attributes().name().equals("name1"))
                   .map(Image::imageId)
                   .toList());
-      assertThat(state.images().madeOf(snapshot))
+      assertThat(state.images().usingSnapshot(snapshot))
           .containsExactlyElementsOf(
               state.all(Image.class, Image.KIND).stream()
                   .filter(image -> !Collections.disjoint(image.snapshots(), Set.of(snapshot)))

@@ -24,12 +24,16 @@ import java.util.stream.Stream;
  *     missing
  */
 record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> destroyed) {
-  /** The maximum length of all key descriptions together. A file that is too long could no longer be read. */
+  /**
+   * The maximum length of all key descriptions together. A file that is too long could no longer be
+   * read.
+   */
   static final int MAX_CHARACTERS = 2 << 20;
 
   /**
-   * The most keys that a ring may ever have. Destroyed keys count, because their ids stay. They take at most 40 MB, all living keys 60 MB,
-   * and descriptions 13 MB. So the file stays below the 128 MiB that agents read.
+   * The most keys that a ring may ever have. Destroyed keys count, because their ids stay. They
+   * take at most 40 MB, all living keys 60 MB, and descriptions 13 MB. So the file stays below the
+   * 128 MiB that agents read.
    */
   static final int MAX_KEYS_EVER = 1_000_000;
 
@@ -54,13 +58,13 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       return IntStream.rangeClosed(1, key.version()).filter(this::has).max().orElse(1);
     }
 
-    KeySeal seal(int version) throws KmsException {
+    KeyWrapCipher seal(int version) throws KmsException {
       if (!has(version)) {
         throw new KmsException(
             FailureCode.KEY_NOT_FOUND,
             "the key ring lacks version %d of key %s".formatted(version, key.keyId()));
       }
-      return new KeySeal(key.keyId(), version, material.get(version - 1));
+      return new KeyWrapCipher(key.keyId(), version, material.get(version - 1));
     }
 
     /**
@@ -94,7 +98,8 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
   }
 
   /**
-   * Returns the signer of the ring's backups. It is derived from a key that never leaves the ring, so all agents of the region have the same one.
+   * Returns the signer of the ring's backups. It is derived from a key that never leaves the ring,
+   * so all agents of the region have the same one.
    */
   BackupSigner backupSigner() {
     return BackupSigner.derived(

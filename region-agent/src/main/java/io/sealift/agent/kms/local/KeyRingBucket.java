@@ -14,18 +14,21 @@ import java.util.Optional;
 /**
  * The files of a key ring below {@code keys/} in the region's bucket. This object guards its cache.
  */
-final class KeyRingBucket implements RingFiles {
+final class KeyRingBucket implements KeyRingStorage {
   static final String PREFIX = SharedFiles.KEYS;
   private static final Duration KEPT = Duration.ofSeconds(30);
 
-  /** How long reads fail fast after a failure, so that waiting threads do not each repeat the request. */
+  /**
+   * How long reads fail fast after a failure, so that waiting threads do not each repeat the
+   * request.
+   */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private record Read(Optional<Content> content, Instant until) {}
+  private record CachedRead(Optional<Content> content, Instant until) {}
 
   private final SharedFiles files;
   private final InstantSource clock;
-  private final Map<String, Read> reads = new HashMap<>();
+  private final Map<String, CachedRead> reads = new HashMap<>();
   private String outage = "";
   private Instant pausedUntil = Instant.MIN;
 
@@ -42,7 +45,7 @@ final class KeyRingBucket implements RingFiles {
     }
     try {
       Optional<Content> content = files.read(PREFIX + name);
-      reads.put(name, new Read(content, clock.instant().plus(KEPT)));
+      reads.put(name, new CachedRead(content, clock.instant().plus(KEPT)));
       return content;
     } catch (StoreException e) {
       throw failed(e);
@@ -51,7 +54,7 @@ final class KeyRingBucket implements RingFiles {
 
   @Override
   public synchronized Optional<Content> recent(String name) throws KmsException {
-    Read last = reads.get(name);
+    CachedRead last = reads.get(name);
     return last != null && clock.instant().isBefore(last.until()) ? last.content() : read(name);
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.agent.kms.local;
 
+import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.OuterKey;
 import io.sealift.agent.store.SharedFiles.Content;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** The files of a key ring at one moment, for a backup. Shows no key material. Immutable. */
 public final class KeyRingCopy {
-  private static final String RING = RingFiles.RING;
+  private static final String RING = KeyRingStorage.RING;
   private static final String PASSWORD = "password";
 
   private final byte[] sealed;
@@ -36,8 +36,8 @@ public final class KeyRingCopy {
    * @param changes one line for each change; empty if the ring needed nothing
    * @param problems one line for each thing that the backup could not bring back
    */
-  public record Restored(List<String> changes, List<String> problems) {
-    public Restored {
+  public record RestoreResult(List<String> changes, List<String> problems) {
+    public RestoreResult {
       changes = List.copyOf(changes);
       problems = List.copyOf(problems);
     }
@@ -49,7 +49,7 @@ public final class KeyRingCopy {
     this.ring = ring;
   }
 
-  private KeyRingCopy(byte[] sealed, List<String> passwords, KeyRingPlace place)
+  private KeyRingCopy(byte[] sealed, List<String> passwords, KeyRingLocation place)
       throws IOException {
     this.sealed = sealed;
     this.passwords = passwords;
@@ -66,7 +66,7 @@ public final class KeyRingCopy {
    *
    * @throws IOException if the ring does not open, or its location is unavailable
    */
-  public static Optional<KeyRingCopy> find(KeyRingPlace place) throws IOException {
+  public static Optional<KeyRingCopy> find(KeyRingLocation place) throws IOException {
     try {
       Optional<Content> file = place.files().read(RING);
       if (file.isEmpty()) {
@@ -84,18 +84,25 @@ public final class KeyRingCopy {
     }
   }
 
-  /** Like {@link #find}, for a key ring that must exist.
- * @throws IOException if there is no ring, or it does not open */
-  public static KeyRingCopy read(KeyRingPlace place) throws IOException {
+  /**
+   * Like {@link #find}, for a key ring that must exist.
+   *
+   * @throws IOException if there is no ring, or it does not open
+   */
+  public static KeyRingCopy read(KeyRingLocation place) throws IOException {
     return find(place).orElseThrow(() -> new IOException("there is no key ring in " + place));
   }
 
-  /** Opens the result of {@link #files}, with the location's external master key if necessary.
- * @throws IOException if the files are damaged, or the password or key does not open them */
-  public static KeyRingCopy of(Map<String, byte[]> files, KeyRingPlace place) throws IOException {
+  /**
+   * Opens the result of {@link #files}, with the location's external master key if necessary.
+   *
+   * @throws IOException if the files are damaged, or the password or key does not open them
+   */
+  public static KeyRingCopy of(Map<String, byte[]> files, KeyRingLocation place)
+      throws IOException {
     return new KeyRingCopy(
         files.getOrDefault(RING, new byte[0]).clone(),
-        RingPasswords.lines(files.getOrDefault(PASSWORD, new byte[0])),
+        KeyRingPasswords.lines(files.getOrDefault(PASSWORD, new byte[0])),
         place);
   }
 
@@ -103,7 +110,7 @@ public final class KeyRingCopy {
   public Map<String, byte[]> files() {
     return passwords.isEmpty()
         ? Map.of(RING, sealed.clone())
-        : Map.of(RING, sealed.clone(), PASSWORD, RingPasswords.text(passwords));
+        : Map.of(RING, sealed.clone(), PASSWORD, KeyRingPasswords.text(passwords));
   }
 
   /** Returns a short hash of the ring's encrypted file, to detect changes. */
@@ -119,9 +126,9 @@ public final class KeyRingCopy {
   }
 
   /** Makes the agents encrypt new data with key versions that this copy does not have. */
-  public void retireVersions(KeyRingPlace place) throws IOException {
+  public void retireVersions(KeyRingLocation place) throws IOException {
     try {
-      RestoredVersions.note(place.files(), ring);
+      RestoredKeyVersions.note(place.files(), ring);
     } catch (KmsException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -144,11 +151,13 @@ public final class KeyRingCopy {
   }
 
   /**
-   * Restores the keys and versions that the ring at this location lacks, and removes nothing from it. A ring that no
-   * password opens is renamed. Agents may run meanwhile. 
- * @throws IOException if the location is unavailable, or Vault does not open the ring there and the backup was made without Vault
- */
-  public Restored restoreTo(KeyRingPlace place, Instant now) throws IOException {
+   * Restores the keys and versions that the ring at this location lacks, and removes nothing from
+   * it. A ring that no password opens is renamed. Agents may run meanwhile.
+   *
+   * @throws IOException if the location is unavailable, or Vault does not open the ring there and
+   *     the backup was made without Vault
+   */
+  public RestoreResult restoreTo(KeyRingLocation place, Instant now) throws IOException {
     try {
       return restore(place, now);
     } catch (KmsException e) {
@@ -156,8 +165,9 @@ public final class KeyRingCopy {
     }
   }
 
-  private Restored restore(KeyRingPlace place, Instant now) throws IOException, KmsException {
-    RingFiles files = place.files();
+  private RestoreResult restore(KeyRingLocation place, Instant now)
+      throws IOException, KmsException {
+    KeyRingStorage files = place.files();
     Optional<Content> file = files.read(RING);
     byte[] present = file.map(Content::bytes).orElse(new byte[0]);
     List<String> own =
@@ -175,15 +185,15 @@ public final class KeyRingCopy {
       if (usesFile) {
         place.passwords().write(all);
         if (found.isPresent()) {
-changes.add("restored its password");
-}
+          changes.add("restored its password");
+        }
       } else if (found.isPresent()) {
         files.write(RING, file, format(place).seal(found.get(), place.passwords()));
         changes.add("sealed it under its new password");
       }
     }
     if (found.isEmpty()) {
-      if (OuterKey.hasSealed(present) && !OuterKey.hasSealed(sealed)) {
+      if (ExternalMasterKey.hasSealed(present) && !ExternalMasterKey.hasSealed(sealed)) {
         // The ring may be intact, and only the Vault key in the settings wrong. So keep the ring.
         throw new IOException(
             "Vault does not open the key ring in %s: check keys.vault.key; if the ring is damaged, move it away"
@@ -198,27 +208,28 @@ changes.add("restored its password");
       }
       files.write(RING, file, restored);
       changes.add("restored");
-      return new Restored(changes, List.of());
+      return new RestoreResult(changes, List.of());
     }
     KeyRingMerge merge = new KeyRingMerge(found.get(), ring);
     if (!merge.added().isEmpty()) {
-      new StoredRing(place, new SecureRandom())
+      new PersistentKeyRing(place, new SecureRandom())
           .change(newest -> new KeyRingMerge(newest, ring).result());
       changes.add("brought back " + String.join(", ", merge.added()));
     }
-    return new Restored(changes, merge.problems());
+    return new RestoreResult(changes, merge.problems());
   }
 
-  private static List<String> passwordsFor(byte[] sealed, KeyRingPlace place)
+  private static List<String> passwordsFor(byte[] sealed, KeyRingLocation place)
       throws IOException, KmsException {
     return place.takesPassword(sealed) ? place.passwords().found() : List.of();
   }
 
-  private static KeyRingFile format(KeyRingPlace place) {
+  private static KeyRingFile format(KeyRingLocation place) {
     return new KeyRingFile(place.outer(), new SecureRandom());
   }
 
-  private static Optional<KeyRing> open(byte[] sealed, List<String> passwords, KeyRingPlace place)
+  private static Optional<KeyRing> open(
+      byte[] sealed, List<String> passwords, KeyRingLocation place)
       throws IOException, KmsException {
     try {
       return Optional.of(format(place).open(sealed, passwords));
@@ -227,7 +238,10 @@ changes.add("restored its password");
     }
   }
 
-  /** Whether the line can be a password. A damaged password file has lines with control characters, or with bytes that are no text. */
+  /**
+   * Whether the line can be a password. A damaged password file has lines with control characters,
+   * or with bytes that are no text.
+   */
   private static boolean isPassword(String line) {
     return line.chars().noneMatch(c -> Character.isISOControl(c) || c == 0xFFFD);
   }

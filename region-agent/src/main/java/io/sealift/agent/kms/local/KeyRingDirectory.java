@@ -4,7 +4,7 @@ import io.sealift.agent.store.SharedFiles.Content;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the file {@code lock}. Readers need no lock: they read a file again when it has changed. This
  * object guards its cache.
  */
-final class KeyRingDirectory implements RingFiles {
+final class KeyRingDirectory implements KeyRingStorage {
   private static final int MAX_LENGTH = 128 << 20;
   private static final Duration LOCK_WAIT = Duration.ofSeconds(20);
 
@@ -65,7 +65,7 @@ final class KeyRingDirectory implements RingFiles {
       }
       content = new Content(Files.readAllBytes(file), stamp);
       // Sync the directory, because the writer may have crashed before it did. If a power cut then
-// removed a new key, all data sealed under it would be lost.
+      // removed a new key, all data sealed under it would be lost.
       isDurable = Directories.syncIfWritable(directory);
       known.put(name, content);
     }
@@ -116,7 +116,7 @@ final class KeyRingDirectory implements RingFiles {
    * null if it takes too long.
    */
   private static @Nullable FileLock lock(FileChannel channel) throws IOException {
-    Retries retries = new Retries(Backoff.NEARBY, LOCK_WAIT);
+    RetryLoop retries = new RetryLoop(Backoff.NEARBY, LOCK_WAIT);
     try {
       while (!retries.isOver() && !Thread.currentThread().isInterrupted()) {
         FileLock lock = tryLock(channel);

@@ -1,14 +1,14 @@
 package io.sealift.agent.kms.local;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.OuterKey;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.PeerJson;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.file.DataFormat;
-import io.sealift.security.cipher.DrawnPassword;
-import io.sealift.security.cipher.PasswordSeal;
+import io.sealift.security.cipher.PasswordCipher;
+import io.sealift.security.cipher.RandomPassword;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a key ring: JSON, encrypted by a {@link PasswordSeal}. With an outer key, the
+ * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an outer key, the
  * password is random, and the file starts with a line that holds it, encrypted by that key.
  *
  * <p>Remembers the last seal, because deriving it is slow, and because a ring keeps its iterations
@@ -35,24 +35,27 @@ final class KeyRingFile {
 
   private record OuterPassword(String line, String password) {}
 
-  private final Optional<OuterKey> outer;
+  private final Optional<ExternalMasterKey> outer;
   private final SecureRandom random;
-  private @Nullable PasswordSeal newest;
+  private @Nullable PasswordCipher newest;
   private volatile @Nullable OuterPassword outerPassword;
 
-  KeyRingFile(Optional<OuterKey> outer, SecureRandom random) {
+  KeyRingFile(Optional<ExternalMasterKey> outer, SecureRandom random) {
     this.outer = outer;
     this.random = random;
   }
 
   /** Whether the last file that was opened or sealed has this password. */
   boolean isUnder(String password) {
-    return newest != null && newest.isUnder(password);
+    return newest != null && newest.usesPassword(password);
   }
 
-  /** Lets {@link #seal} skip key stretching for this random password. Any other new password is stretched. */
-  void prepareFor(DrawnPassword password) {
-    newest = PasswordSeal.draw(password, random);
+  /**
+   * Lets {@link #seal} skip key stretching for this random password. Any other new password is
+   * stretched.
+   */
+  void prepareFor(RandomPassword password) {
+    newest = PasswordCipher.withNewSalt(password, random);
   }
 
   /** Returns why the outer key would not open the ring at the next start. */
@@ -69,7 +72,8 @@ final class KeyRingFile {
    */
   KeyRing open(byte[] file, List<String> passwords)
       throws IOException, GeneralSecurityException, KmsException {
-    byte[] plain = OuterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
+    byte[] plain =
+        ExternalMasterKey.hasSealed(file) ? decryptWithOuterKey(file) : decrypt(file, passwords);
     try {
       // Reject unknown fields: one may restrict a key, and the next write would drop it.
       return PeerJson.readWhole(plain, KeyRing.class);
@@ -86,7 +90,7 @@ final class KeyRingFile {
 
   private byte[] decryptWithOuterKey(byte[] file)
       throws IOException, GeneralSecurityException, KmsException {
-    OuterKey key =
+    ExternalMasterKey key =
         outer.orElseThrow(
             () -> new IOException("Vault protects it: add the region's keys.vault settings"));
     String start =
@@ -111,15 +115,15 @@ final class KeyRingFile {
 
   private byte[] decrypt(byte[] sealed, List<String> passwords)
       throws IOException, GeneralSecurityException {
-    if (PasswordSeal.isNewer(sealed, passwords)) {
+    if (PasswordCipher.isNewer(sealed, passwords)) {
       throw refusal(new NewerReleaseException(Optional.empty()));
     }
     Optional<byte[]> opened =
-        newest != null && passwords.stream().anyMatch(newest::isUnder)
+        newest != null && passwords.stream().anyMatch(newest::usesPassword)
             ? newest.open(sealed)
             : Optional.empty();
     for (int i = 0; i < passwords.size() && opened.isEmpty(); i++) {
-      Optional<PasswordSeal> seal = PasswordSeal.of(passwords.get(i), sealed);
+      Optional<PasswordCipher> seal = PasswordCipher.of(passwords.get(i), sealed);
       opened = seal.flatMap(one -> one.open(sealed));
       if (opened.isPresent()) {
         newest = seal.orElseThrow();
@@ -130,13 +134,13 @@ final class KeyRingFile {
   }
 
   /** Returns the file of a ring, under the outer key or else under the first password. */
-  byte[] seal(KeyRing ring, RingPasswords passwords) throws IOException, KmsException {
+  byte[] seal(KeyRing ring, KeyRingPasswords passwords) throws IOException, KmsException {
     if (outer.isEmpty()) {
       return encrypt(ring, passwords.all().get(0));
     }
     OuterPassword known = outerPassword;
     if (known == null) {
-      DrawnPassword drawn = DrawnPassword.draw(random);
+      RandomPassword drawn = RandomPassword.generate(random);
       prepareFor(drawn);
       String password = drawn.text();
       known =
@@ -145,7 +149,7 @@ final class KeyRingFile {
       outerPassword = known;
     }
     ByteArrayOutputStream file = new ByteArrayOutputStream();
-    file.writeBytes(RingPasswords.text(List.of(known.line())));
+    file.writeBytes(KeyRingPasswords.text(List.of(known.line())));
     file.writeBytes(encrypt(ring, known.password()));
     return file.toByteArray();
   }
@@ -154,8 +158,8 @@ final class KeyRingFile {
     if (ring.keys().size() > MAX_KEYS) {
       throw new IOException("key ring is full: %d keys".formatted(MAX_KEYS));
     }
-    if (newest == null || !newest.isUnder(password)) {
-      newest = PasswordSeal.draw(password, random);
+    if (newest == null || !newest.usesPassword(password)) {
+      newest = PasswordCipher.withNewSalt(password, random);
     }
     byte[] plain = JSON.writeValueAsBytes(ring);
     byte[] sealed = newest.seal(plain, random);

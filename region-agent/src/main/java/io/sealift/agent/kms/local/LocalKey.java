@@ -221,7 +221,8 @@ record LocalKey(
   }
 
   /**
-   * Whether the key must be rotated automatically now. A rotation date too far in the future came from a wrong clock, and also counts as due.
+   * Whether the key must be rotated automatically now. A rotation date too far in the future came
+   * from a wrong clock, and also counts as due.
    */
   boolean isDue(Instant now) {
     KeyRotation plan = rotation.orElse(KeyRotation.NONE);

@@ -53,7 +53,7 @@ public final class LocalKms implements Kms {
   @Override
   public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
       throws KmsException {
-    DataKey dataKey = DataKey.draw(random);
+    DataKey dataKey = DataKey.generate(random);
     boolean handedOver = false;
     try {
       DataKeyPair pair = new DataKeyPair(dataKey, wrap(key, caller, context, dataKey));
@@ -66,9 +66,11 @@ public final class LocalKms implements Kms {
     }
   }
 
-  /** Wraps a data key with the newest version of a key. 
- * @throws KmsException with the same codes as {@link #generateDataKey}
- */
+  /**
+   * Wraps a data key with the newest version of a key.
+   *
+   * @throws KmsException with the same codes as {@link #generateDataKey}
+   */
   public WrappedKey wrap(
       KeyReference reference, AccountId caller, EncryptionContext context, DataKey dataKey)
       throws KmsException {
@@ -86,7 +88,7 @@ public final class LocalKms implements Kms {
     key.requireUsableBy(caller);
     requireEnabled(key);
     keyRing.requireWhole(key.keyId());
-    KeySeal seal = entry.seal(entry.sealing());
+    KeyWrapCipher seal = entry.seal(entry.sealing());
     byte[] data = context.canonicalBytes();
     return new WrappedKey(
         key.keyId(), entry.sealing(), dataKey.withBytes(bytes -> seal.seal(bytes, data, random)));
@@ -186,8 +188,9 @@ public final class LocalKms implements Kms {
   }
 
   /**
-   * Refuses a key that is disabled or scheduled for deletion, even if that change could not be written to the ring. Its task stays open until an agent has
-   * saved it, so a restarted agent gets it again.
+   * Refuses a key that is disabled or scheduled for deletion, even if that change could not be
+   * written to the ring. Its task stays open until an agent has saved it, so a restarted agent gets
+   * it again.
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();

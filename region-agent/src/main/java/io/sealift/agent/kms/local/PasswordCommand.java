@@ -42,10 +42,13 @@ final class PasswordCommand {
         "the credential %1$s is missing: add LoadCredential=%1$s to the service".formatted(name));
   }
 
-  /** Runs the command and returns its standard output, which must fit into the pipe's buffer. Error messages call the command {@code name}. */
+  /**
+   * Runs the command and returns its standard output, which must fit into the pipe's buffer. Error
+   * messages call the command {@code name}.
+   */
   static byte[] output(String name, String... command) throws IOException {
     // The command inherits secret variables for its password store, but not Sealift's. After a
-// switch from root it inherits none, because the services could read them in /proc.
+    // switch from root it inherits none, because the services could read them in /proc.
     Process process =
         Subprocesses.builder(
                 List.of(command),

@@ -28,15 +28,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Safe for use by many threads and processes.
  */
 public final class RegionKeyRing {
-  private final KeyRingPlace place;
-  private final StoredRing stored;
-  private final KnownKeys known;
+  private final KeyRingLocation place;
+  private final PersistentKeyRing stored;
+  private final KeyDirectiveTracker known;
   private final InstantSource clock;
   private final InstantSource certain;
   private final SecureRandom random;
-  private volatile @Nullable ExpectedRing readAfter;
+  private volatile @Nullable ExpectedKeyRing readAfter;
   private volatile boolean isUnwritable;
-  private volatile RestoredVersions restored = new RestoredVersions(Map.of());
+  private volatile RestoredKeyVersions restored = new RestoredKeyVersions(Map.of());
 
   /**
    * Creates the object without reading or creating the ring's file.
@@ -45,20 +45,20 @@ public final class RegionKeyRing {
    *     destroyed key is lost, with everything that was sealed under it
    */
   public RegionKeyRing(
-      KeyRingPlace place,
-      KnownKeys known,
+      KeyRingLocation place,
+      KeyDirectiveTracker known,
       InstantSource clock,
       InstantSource certain,
       SecureRandom random) {
     this.place = place;
-    this.stored = new StoredRing(place, random);
+    this.stored = new PersistentKeyRing(place, random);
     this.known = known;
     this.clock = clock;
     this.certain = certain;
     this.random = random;
   }
 
-  public KeyRingPlace place() {
+  public KeyRingLocation location() {
     return place;
   }
 
@@ -67,26 +67,38 @@ public final class RegionKeyRing {
     return place.protect(new LocalKms(this, clock, random));
   }
 
-  /** Whether the key ring's file exists.
- * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if its location cannot be read */
-  public boolean isThere() throws KmsException {
+  /**
+   * Whether the key ring's file exists.
+   *
+   * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if its location cannot be read
+   */
+  public boolean exists() throws KmsException {
     return stored.isThere();
   }
 
-  /** Moves the region's ring from the directory into the bucket, if it belongs there.
- * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if both hold conflicting rings, or in an outage */
-  public void moveIn() throws KmsException {
+  /**
+   * Moves the region's ring from the directory into the bucket, if it belongs there.
+   *
+   * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if both hold conflicting rings, or in
+   *     an outage
+   */
+  public void migrateToBucket() throws KmsException {
     stored.moveIn(region(), known.ring().ringId());
   }
 
-  /** Returns why the external master key does not work. A working key is tested at most once a minute. */
+  /**
+   * Returns why the external master key does not work. A working key is tested at most once a
+   * minute.
+   */
   public Optional<String> outerProblem() {
     return stored.outerProblem();
   }
 
-  /** Creates a ring with a new id and the region's two own keys, unless there is one. 
- * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
- */
+  /**
+   * Creates a ring with a new id and the region's two own keys, unless there is one.
+   *
+   * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the ring cannot be written
+   */
   public void create(IdSource ids) throws KmsException {
     List<KeyRing.Entry> own =
         Stream.of(KeyReference.DEFAULT, KeyReference.SERVICE)
@@ -107,9 +119,9 @@ public final class RegionKeyRing {
    *     region, or no password opens it
    */
   public KeyRingFindings check() throws KmsException {
-    ExpectedRing expected = known.expected();
+    ExpectedKeyRing expected = known.expected();
     KeyRing ring = ofRegion(readAfter(expected));
-    restored = RestoredVersions.read(place.files());
+    restored = RestoredKeyVersions.read(place.files());
     isUnwritable = false;
     return expected.findings(expected.accepts(ring) ? readable(expected, ring) : ring);
   }
@@ -130,10 +142,13 @@ public final class RegionKeyRing {
    * @throws KmsException if there is no ring, or no password opens it
    */
   public Optional<KeyRingCopy> copy() throws KmsException {
-    ExpectedRing expected = known.expected();
+    ExpectedKeyRing expected = known.expected();
     KeyRingCopy copy = stored.copy();
-    boolean isCurrent = expected.accepts(copy.ring()) && expected.missing(copy.ring()).isEmpty() && expected.accepted().needed().isEmpty();
-return isCurrent ? Optional.of(copy) : Optional.empty();
+    boolean isCurrent =
+        expected.accepts(copy.ring())
+            && expected.missing(copy.ring()).isEmpty()
+            && expected.accepted().needed().isEmpty();
+    return isCurrent ? Optional.of(copy) : Optional.empty();
   }
 
   /** Returns the ring that may encrypt new data: the changes that were due are durable. */
@@ -145,28 +160,35 @@ return isCurrent ? Optional.of(copy) : Optional.empty();
 
   /** Returns the region's ring, after the changes that are due, as far as they can be saved. */
   KeyRing current() throws KmsException {
-    ExpectedRing expected = known.expected();
+    ExpectedKeyRing expected = known.expected();
     return readable(expected, stored.read());
   }
 
-  /** Like {@link #current}, but cached for frequent calls. It may lack changes that the journal does not know yet. */
+  /**
+   * Like {@link #current}, but cached for frequent calls. It may lack changes that the journal does
+   * not know yet.
+   */
   KeyRing recent() throws KmsException {
-    ExpectedRing expected = known.expected();
+    ExpectedKeyRing expected = known.expected();
     return readable(expected, readAfter(expected));
   }
 
-  /** Returns the ring, and bypasses the cache if the directives have changed. A ring that was read before the directives would look outdated. */
-  private KeyRing readAfter(ExpectedRing expected) throws KmsException {
+  /**
+   * Returns the ring, and bypasses the cache if the directives have changed. A ring that was read
+   * before the directives would look outdated.
+   */
+  private KeyRing readAfter(ExpectedKeyRing expected) throws KmsException {
     KeyRing ring = Objects.equals(expected, readAfter) ? stored.recent() : stored.read();
     readAfter = expected;
     return ring;
   }
 
   /**
-   * Returns the ring with the due changes. If it cannot be written, the journal's key states are applied in memory only. New versions
-   * and destructions wait, and the next {@link #check} tries them again.
+   * Returns the ring with the due changes. If it cannot be written, the journal's key states are
+   * applied in memory only. New versions and destructions wait, and the next {@link #check} tries
+   * them again.
    */
-  private KeyRing readable(ExpectedRing expected, KeyRing ring) throws KmsException {
+  private KeyRing readable(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
     if (!isUnwritable || !expected.accepts(ofRegion(ring))) {
       try {
         return settled(expected, ring);
@@ -180,15 +202,15 @@ return isCurrent ? Optional.of(copy) : Optional.empty();
     return expected.withStates(ring);
   }
 
-  private KeyRing settled(ExpectedRing expected, KeyRing ring) throws KmsException {
+  private KeyRing settled(ExpectedKeyRing expected, KeyRing ring) throws KmsException {
     return due(expected, ring).equals(ring) && !stored.hasOldSeal() ? ring : change(same -> same);
   }
 
   /**
    * Changes the newest ring. On return, the change is durable and all agents of the region see it.
    */
-  KeyRing change(StoredRing.Change change) throws KmsException {
-    ExpectedRing expected = known.expected();
+  KeyRing change(PersistentKeyRing.Change change) throws KmsException {
+    ExpectedKeyRing expected = known.expected();
     return stored.change(
         newest -> {
           KeyRing before = due(expected, newest);
@@ -216,7 +238,7 @@ return isCurrent ? Optional.of(copy) : Optional.empty();
    * Refuses to seal with a key that lacks versions, because its newest version may be among them.
    */
   void requireWhole(KeyId keyId) throws KmsException {
-    ExpectedRing expected = known.expected();
+    ExpectedKeyRing expected = known.expected();
     if (expected.missing(readAfter(expected)).stream().anyMatch(key -> key.keyId().equals(keyId))) {
       throw outdated();
     }
@@ -245,7 +267,7 @@ return isCurrent ? Optional.of(copy) : Optional.empty();
     return ring.keys().stream().mapToLong(entry -> entry.key().version()).sum();
   }
 
-  private KeyRing due(ExpectedRing expected, KeyRing found) throws KmsException {
+  private KeyRing due(ExpectedKeyRing expected, KeyRing found) throws KmsException {
     if (!expected.accepts(ofRegion(found))) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,

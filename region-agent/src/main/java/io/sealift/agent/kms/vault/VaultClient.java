@@ -7,15 +7,15 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
 import io.sealift.net.dial.Proxies;
-import io.sealift.net.http.HttpAnswer;
+import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.tls.CertificateProblem;
-import io.sealift.security.tls.ReloadingTrust;
+import io.sealift.security.tls.ReloadingTrustStore;
 import io.sealift.security.tls.TrustedAuthorities;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +56,7 @@ final class VaultClient {
       Pattern.compile("(https?)://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+])(:\\d{1,5})?(?=/)");
 
   /** The data of a success, or Vault's reason for refusing the input. */
-  record Answer(String value, Optional<String> refusal) {}
+  record TransitResult(String value, Optional<String> refusal) {}
 
   private record Outage(String reason, String token, Instant until) {}
 
@@ -87,7 +87,7 @@ final class VaultClient {
    *
    * @throws KmsException always an outage
    */
-  Answer call(String operation, JsonNode body, String field) throws KmsException {
+  TransitResult call(String operation, JsonNode body, String field) throws KmsException {
     String token = token();
     Outage last = outage;
     if (last != null && last.token().equals(token) && clock.instant().isBefore(last.until())) {
@@ -96,7 +96,7 @@ final class VaultClient {
     Timer.Sample sample = Timer.start(meters);
     String outcome = "unavailable";
     try {
-      Answer answer = answer(operation, send(operation, body, token), field);
+      TransitResult answer = answer(operation, send(operation, body, token), field);
       outcome = answer.refusal().isEmpty() ? "ok" : "refused";
       outage = null;
       return answer;
@@ -131,11 +131,14 @@ final class VaultClient {
     }
   }
 
-  /** Sends the request and follows one redirect, because a standby server answers 307 with the address of the active one. */
-  private HttpAnswer send(String operation, JsonNode body, String token)
+  /**
+   * Sends the request and follows one redirect, because a standby server answers 307 with the
+   * address of the active one.
+   */
+  private BufferedResponse send(String operation, JsonNode body, String token)
       throws IOException, InterruptedException {
     String path = "/v1/" + settings.path(operation);
-    HttpAnswer response = send(URI.create(settings.url() + path), body, token);
+    BufferedResponse response = send(URI.create(settings.url() + path), body, token);
     if (response.status() != 307) {
       return response;
     }
@@ -153,12 +156,12 @@ final class VaultClient {
     return standby.getScheme().equals("http") && Loopback.isLoopback(activeHost);
   }
 
-  private HttpAnswer send(URI address, JsonNode body, String token)
+  private BufferedResponse send(URI address, JsonNode body, String token)
       throws IOException, InterruptedException {
     Map<String, String> headers =
         new HashMap<>(Map.of("X-Vault-Token", token, "X-Vault-Request", "true"));
     settings.namespace().ifPresent(name -> headers.put("X-Vault-Namespace", name));
-    CompletableFuture<HttpAnswer> response =
+    CompletableFuture<BufferedResponse> response =
         new HttpCall(
                 "POST",
                 address,
@@ -187,7 +190,7 @@ final class VaultClient {
       try {
         trust =
             Optional.of(
-                TrustedAuthorities.context(new ReloadingTrust(settings.authorities().get()))
+                TrustedAuthorities.context(new ReloadingTrustStore(settings.authorities().get()))
                     .getSocketFactory());
       } catch (IOException e) {
         throw new IOException("cannot be checked with keys.vault.ca: " + e.getMessage(), e);
@@ -196,17 +199,21 @@ final class VaultClient {
     return trust;
   }
 
-  /** Parses the response. It may come from a proxy, so only an error in Vault's JSON format counts as a refusal. */
-  private Answer answer(String operation, HttpAnswer response, String field) throws IOException {
+  /**
+   * Parses the response. It may come from a proxy, so only an error in Vault's JSON format counts
+   * as a refusal.
+   */
+  private TransitResult answer(String operation, BufferedResponse response, String field)
+      throws IOException {
     JsonNode json = json(response.text());
     String value = json.path("data").path(field).asText("");
-    String error = ForeignText.printable(json.path("errors").path(0).asText("").strip());
+    String error = TextSanitizer.printable(json.path("errors").path(0).asText("").strip());
     int status = response.status();
     if (status == 200 && !value.isEmpty()) {
-      return new Answer(value, Optional.empty());
+      return new TransitResult(value, Optional.empty());
     }
     if (status == 400 && !error.isEmpty()) {
-      return new Answer("", Optional.of(error));
+      return new TransitResult("", Optional.of(error));
     }
     throw new IOException(
         switch (status) {

@@ -3,11 +3,11 @@ package io.sealift.agent.kms.vault;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KmsException;
-import io.sealift.agent.kms.OuterKey;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -17,19 +17,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A key of Vault's transit engine. It needs only the rights to encrypt and to decrypt. */
-public final class VaultKey implements OuterKey {
+public final class VaultKey implements ExternalMasterKey {
   private static final Pattern FORM = Pattern.compile("vault:v[1-9]\\d{0,8}:([A-Za-z0-9+/=]{40,})");
   private static final Duration QUIET_CHECKS = Duration.ofMinutes(1);
 
-  /** A canary: a ciphertext that the key must open. It shows that the key was not deleted or created again. */
+  /**
+   * A canary: a ciphertext that the key must open. It shows that the key was not deleted or created
+   * again.
+   */
   @SuppressWarnings("ArrayRecordComponent")
-  private record Witness(String sealed, byte[] context) {}
+  private record Canary(String sealed, byte[] context) {}
 
   private final VaultSettings settings;
   private final VaultClient client;
   private final InstantSource clock;
   private volatile boolean exists;
-  private volatile Optional<Witness> witness = Optional.empty();
+  private volatile Optional<Canary> witness = Optional.empty();
   private volatile Instant usedAt = Instant.MIN;
   private Instant checkedAt;
   private Optional<String> problem = Optional.empty();
@@ -42,11 +45,14 @@ public final class VaultKey implements OuterKey {
     this.checkedAt = clock.instant();
   }
 
-  /** Encrypts and decrypts a test value, for a command that sets up an agent. 
- * @throws KmsException with {@code KEY_NOT_FOUND} if Vault lacks the key, or {@code KEY_SERVICE_UNAVAILABLE} if Vault is unreachable or refuses the token
- */
+  /**
+   * Encrypts and decrypts a test value, for a command that sets up an agent.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND} if Vault lacks the key, or {@code
+   *     KEY_SERVICE_UNAVAILABLE} if Vault is unreachable or refuses the token
+   */
   public static void check(VaultSettings settings) throws KmsException {
-    VaultKey key = new VaultKey(settings, new SimpleMeterRegistry(), new SteadyClock());
+    VaultKey key = new VaultKey(settings, new SimpleMeterRegistry(), new MonotonicClock());
     byte[] context = new byte[1];
     byte[] unused = key.open(key.seal(new byte[32], context), context);
   }
@@ -55,7 +61,7 @@ public final class VaultKey implements OuterKey {
   public String seal(byte[] plain, byte[] context) throws KmsException {
     requireSameKey();
     requireKey();
-    VaultClient.Answer answer =
+    VaultClient.TransitResult answer =
         client.call("encrypt", body("plaintext", base64(plain), context), "ciphertext");
     if (!isCiphertext(answer.value())) {
       throw new KmsException(
@@ -68,7 +74,8 @@ public final class VaultKey implements OuterKey {
   }
 
   /**
-   * Checks that the key exists by trying to decrypt. Under a permissive policy, encrypting with a misspelt name would create a key.
+   * Checks that the key exists by trying to decrypt. Under a permissive policy, encrypting with a
+   * misspelt name would create a key.
    */
   private void requireKey() throws KmsException {
     if (!exists) {
@@ -87,7 +94,7 @@ public final class VaultKey implements OuterKey {
     if (!isCiphertext(sealed)) {
       throw refused("the ciphertext is malformed");
     }
-    VaultClient.Answer answer = decrypt(sealed, context);
+    VaultClient.TransitResult answer = decrypt(sealed, context);
     if (answer.refusal().isPresent()) {
       requireSameKey();
       throw refused(answer.refusal().get());
@@ -98,11 +105,11 @@ public final class VaultKey implements OuterKey {
   }
 
   /**
-   * Checks with the canary that the key was not replaced. Under another key of the same name, a new image could never be opened together with the key
-   * ring.
+   * Checks with the canary that the key was not replaced. Under another key of the same name, a new
+   * image could never be opened together with the key ring.
    */
   private void requireSameKey() throws KmsException {
-    Optional<Witness> known = witness;
+    Optional<Canary> known = witness;
     if (known.isEmpty()) {
       return;
     }
@@ -115,8 +122,8 @@ public final class VaultKey implements OuterKey {
     }
   }
 
-  private VaultClient.Answer decrypt(String sealed, byte[] context) throws KmsException {
-    VaultClient.Answer answer =
+  private VaultClient.TransitResult decrypt(String sealed, byte[] context) throws KmsException {
+    VaultClient.TransitResult answer =
         client.call("decrypt", body("ciphertext", sealed, context), "plaintext");
     exists = answer.refusal().filter(reason -> reason.contains("key not found")).isEmpty();
     return answer;
@@ -134,7 +141,7 @@ public final class VaultKey implements OuterKey {
 
   @Override
   public synchronized Optional<String> problem(String sealed, byte[] context) {
-    witness = Optional.of(new Witness(sealed, context));
+    witness = Optional.of(new Canary(sealed, context));
     Instant now = clock.instant();
     boolean isDue =
         problem.isPresent()
@@ -152,7 +159,10 @@ public final class VaultKey implements OuterKey {
     return problem;
   }
 
-  /** Whether the text is a ciphertext in canonical form. Vault also accepts other spellings, but an altered text must not open. */
+  /**
+   * Whether the text is a ciphertext in canonical form. Vault also accepts other spellings, but an
+   * altered text must not open.
+   */
   private static boolean isCiphertext(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches() && bytes(form.group(1)).isPresent();
@@ -161,7 +171,7 @@ public final class VaultKey implements OuterKey {
   private static Optional<byte[]> bytes(String text) {
     try {
       byte[] decoded = Base64.getDecoder().decode(text);
-return base64(decoded).equals(text) ? Optional.of(decoded) : Optional.empty();
+      return base64(decoded).equals(text) ? Optional.of(decoded) : Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

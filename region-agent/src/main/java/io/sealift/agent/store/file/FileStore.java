@@ -2,12 +2,12 @@ package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.agent.store.SpareFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.SweepRules;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
@@ -41,14 +41,15 @@ public final class FileStore implements SegmentStore {
   private final Path root;
   private final Optional<StoreId> storeId;
   private final DiskReserve disk;
-  private final SpareFiles spare;
-  private final HungReads reads = new HungReads();
+  private final TransferCache spare;
+  private final HungReadDetector reads = new HungReadDetector();
 
   /**
    * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
-   * does not exist. 
- * @throws StoreException if the directory cannot be created, or {@code store.json} is damaged
- */
+   * does not exist.
+   *
+   * @throws StoreException if the directory cannot be created, or {@code store.json} is damaged
+   */
   public FileStore(Path root, long reserveBytes) throws StoreException {
     this.root = root;
     this.snapshots = root.resolve(StoreLayout.SNAPSHOTS);
@@ -57,7 +58,7 @@ public final class FileStore implements SegmentStore {
       boolean unused = Directories.syncIfWritable(root);
       this.storeId = storeId(root);
       this.disk = new DiskReserve(root, reserveBytes);
-      this.spare = new SpareFiles(root, disk);
+      this.spare = new TransferCache(root, disk);
     } catch (IOException e) {
       throw StoreException.of("create the region's store", e);
     }
@@ -109,9 +110,9 @@ public final class FileStore implements SegmentStore {
     try {
       SegmentFileName name = new SegmentFileName(segment, attempt);
       for (Path kept : spare.otherParts(snapshot, name)) {
-        PartFile.deleteIfAbandoned(path(snapshot, SpareFiles.attemptOf(kept, segment)));
+        SegmentFileWriter.deleteIfAbandoned(path(snapshot, TransferCache.attemptOf(kept, segment)));
       }
-      PartFile file = new PartFile(path(snapshot, name), spare);
+      SegmentFileWriter file = new SegmentFileWriter(path(snapshot, name), spare);
       file.keep(snapshot, name);
       return file;
     } catch (NoSuchFileException e) {
@@ -124,9 +125,9 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public StoredFile open(SnapshotId snapshot, SegmentFileName file) throws StoreException {
-    HungReads.Watched segment = reads.segment(snapshot, file.segment());
+    HungReadDetector.WatchedFile segment = reads.segment(snapshot, file.segment());
     try {
-      return segment.read(() -> new CompleteFile(segment, path(snapshot, file)));
+      return segment.read(() -> new SegmentFileReader(segment, path(snapshot, file)));
     } catch (IOException e) {
       requireMounted();
       throw StoreException.ofSegment(segment.name(), e);
@@ -359,7 +360,7 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public SpareFiles spare() {
+  public TransferCache cache() {
     return spare;
   }
 

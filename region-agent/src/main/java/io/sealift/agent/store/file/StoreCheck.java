@@ -48,7 +48,9 @@ public final class StoreCheck {
     }
   }
 
-  /** Tests the store with a write, because a cache could answer a read for a dead disk or server. */
+  /**
+   * Tests the store with a write, because a cache could answer a read for a dead disk or server.
+   */
   static void write(Path root) throws IOException {
     Path file = Files.createTempFile(root, "probe-", ".tmp");
     try {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * process dies.
  *
  * <p>A read-only disk allows only a shared lock. It keeps out every agent that could write, and
- * {@link #keep} makes it exclusive when the disk is writable again.
+ * {@link #upgradeToExclusive} makes it exclusive when the disk is writable again.
  */
 public final class StoreLock implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreLock.class);
@@ -41,8 +41,11 @@ public final class StoreLock implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Takes the lock. 
- * @throws StoreException with {@code STORE_FAILED} if an agent with this id is running */
+  /**
+   * Takes the lock.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if an agent with this id is running
+   */
   public static StoreLock acquire(Path root, AgentId agentId) throws StoreException {
     try {
       Path file =
@@ -62,7 +65,9 @@ public final class StoreLock implements AutoCloseable {
   }
 
   /**
-   * Returns a machine id, made of the kernel's boot id and the lock file's inode. The lock proves that an earlier agent with the same machine id has ended, and a clone gets another id. Random if the file cannot be examined.
+   * Returns a machine id, made of the kernel's boot id and the lock file's inode. The lock proves
+   * that an earlier agent with the same machine id has ended, and a clone gets another id. Random
+   * if the file cannot be examined.
    */
   public static String machine(Path root, AgentId agentId) {
     try {
@@ -109,7 +114,7 @@ public final class StoreLock implements AutoCloseable {
    * Makes a shared lock exclusive, if the disk allows that now. Returns false if another agent with
    * this id has started meanwhile. That one then gets the lock, and this one must stop.
    */
-  public synchronized boolean keep() {
+  public synchronized boolean upgradeToExclusive() {
     try {
       Optional<FileChannel> writable =
           lock.isValid() && lock.isShared() ? openToWrite(file) : Optional.empty();

@@ -33,7 +33,10 @@ final class Sweeper implements Runnable {
    */
   static final int CLEAN_PER_SWEEP = 200;
 
-  /** The store is listed again after this many sweeps (an hour), because some file systems do not update a directory's modification time. */
+  /**
+   * The store is listed again after this many sweeps (an hour), because some file systems do not
+   * update a directory's modification time.
+   */
   private static final int SWEEPS_PER_LIST = 180;
 
   private final FileStore store;
@@ -118,7 +121,7 @@ final class Sweeper implements Runnable {
     if (manifest.isEmpty()) {
       return false;
     }
-    Set<SegmentFileName> named = rules.namedFiles().in(manifest.get());
+    Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
     Predicate<Path> isStray = file -> StoreLayout.isStray(file.getFileName().toString(), named);
     if (files.stream().noneMatch(isStray)) {
       // File times are not exact: a file that is added at almost the same time would be missed.

@@ -54,8 +54,8 @@ final class Bucket implements SharedFiles, AutoCloseable {
   private final AtomicLong failedWrites = new AtomicLong();
 
   /** The cause if it is unknown whether a conditional write has won. */
-  static final class LostAnswerException extends IOException {
-    LostAnswerException() {
+  static final class LostResponseException extends IOException {
+    LostResponseException() {
       super("an answer was lost");
     }
   }
@@ -64,7 +64,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
   record Entry(String name, Instant writtenAt) {}
 
   /** Some bytes of an object, and the length of the whole object. */
-  record Part(ResponseInputStream<?> bytes, long objectBytes) {}
+  record ObjectRange(ResponseInputStream<?> bytes, long objectBytes) {}
 
   /** Gets the objects of a list. */
   @FunctionalInterface
@@ -111,7 +111,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
   }
 
   /** Starts to read a range. Empty if the object does not exist, or ends before the range. */
-  Optional<Part> read(String name, ByteRange range) throws StoreException {
+  Optional<ObjectRange> read(String name, ByteRange range) throws StoreException {
     try {
       ResponseInputStream<GetObjectResponse> body =
           client.getObject(get(name).range(range.toString()).build());
@@ -119,7 +119,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
           Pattern.compile("bytes %d-\\d+/(\\d{1,18})".formatted(range.first()))
               .matcher(String.valueOf(body.response().contentRange()));
       if (answered.matches()) {
-        return Optional.of(new Part(body, Long.parseLong(answered.group(1))));
+        return Optional.of(new ObjectRange(body, Long.parseLong(answered.group(1))));
       }
       body.abort();
       if (Objects.equals(body.response().contentLength(), 0L)) {
@@ -167,8 +167,8 @@ final class Bucket implements SharedFiles, AutoCloseable {
   }
 
   /**
-   * Sends a PUT, and returns false if its status is one of {@code refusals}. A conflict says nothing about the object: its writer must
-   * read it again.
+   * Sends a PUT, and returns false if its status is one of {@code refusals}. A conflict says
+   * nothing about the object: its writer must read it again.
    */
   private boolean send(PutObjectRequest.Builder request, RequestBody body, Set<Integer> refusals)
       throws StoreException {
@@ -181,7 +181,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
         // The write that won may be this request's own first try.
-        throw writeFailed("write to", new LostAnswerException());
+        throw writeFailed("write to", new LostResponseException());
       }
       return false;
     }
@@ -237,7 +237,10 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return names;
   }
 
-  /** Checks the bucket by listing one object with a short timeout, so a silent server is noticed soon. */
+  /**
+   * Checks the bucket by listing one object with a short timeout, so a silent server is noticed
+   * soon.
+   */
   void requireListable() throws StoreException {
     try {
       client.listObjectsV2(

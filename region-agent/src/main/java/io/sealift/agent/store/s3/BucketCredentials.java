@@ -19,8 +19,8 @@ final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
   private final DefaultCredentialsProvider usual = DefaultCredentialsProvider.builder().build();
 
   /** No usable S3 credentials were found. The message tells the operator what to set. */
-  static final class MissingException extends RuntimeException {
-    MissingException(String message) {
+  static final class MissingCredentialsException extends RuntimeException {
+    MissingCredentialsException(String message) {
       super(message);
     }
   }
@@ -43,7 +43,7 @@ final class BucketCredentials implements AwsCredentialsProvider, AutoCloseable {
                   + " aws_secret_access_key"
               : "there are no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
                   + " s3.credentials-file";
-      throw SdkClientException.create(reason, new MissingException(reason));
+      throw SdkClientException.create(reason, new MissingCredentialsException(reason));
     }
   }
 

@@ -3,7 +3,7 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.WriteRefusal;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.security.tls.CertificateProblem;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -15,7 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Turns the errors of the SDK into one line. Server and network errors never count as damaged data. */
+/**
+ * Turns the errors of the SDK into one line. Server and network errors never count as damaged data.
+ */
 final class BucketErrors {
   private static final Set<String> FULL = Set.of("QuotaExceeded", "XMinioAdminBucketQuotaExceeded");
   private static final int INSUFFICIENT_STORAGE = 507;
@@ -34,7 +36,7 @@ final class BucketErrors {
         isFull ? "no space left in the bucket" : mistake(cause).orElseGet(() -> outage(cause));
     return new StoreException(
         isFull ? FailureCode.NO_SPACE : FailureCode.STORE_UNAVAILABLE,
-        ForeignText.printable("cannot %s %s: %s".formatted(verb, url, reason)),
+        TextSanitizer.printable("cannot %s %s: %s".formatted(verb, url, reason)),
         cause);
   }
 
@@ -59,7 +61,7 @@ final class BucketErrors {
                 || refusal.statusCode() == 409
             ? Optional.empty()
             : Optional.of(refused(refusal));
-      } else if (cause instanceof BucketCredentials.MissingException) {
+      } else if (cause instanceof BucketCredentials.MissingCredentialsException) {
         return Optional.ofNullable(cause.getMessage());
       } else if (CertificateProblem.isPlaintextPort(cause)) {
         return Optional.of("the server does not use TLS at this port; check s3.endpoint");

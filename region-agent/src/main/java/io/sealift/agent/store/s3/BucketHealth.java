@@ -3,14 +3,14 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.WriteRefusal;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A circuit breaker that tracks whether a bucket can be read and written. While it cannot, work fails at once with the
- * reason, and waits for no timeout. Safe for use by many threads.
+ * A circuit breaker that tracks whether a bucket can be read and written. While it cannot, work
+ * fails at once with the reason, and waits for no timeout. Safe for use by many threads.
  */
 final class BucketHealth {
   private static final Logger LOGGER = LoggerFactory.getLogger(BucketHealth.class);
@@ -18,12 +18,15 @@ final class BucketHealth {
   /** Requests cost money, so a healthy bucket is read only once in this many checks. */
   private static final int QUIET_CHECKS = 3;
 
-  /** The size of the test object. Servers keep smaller objects with their metadata, and not on the disks for data. */
+  /**
+   * The size of the test object. Servers keep smaller objects with their metadata, and not on the
+   * disks for data.
+   */
   private static final int PROBE_BYTES = 64 << 10;
 
   private final Bucket bucket;
-  private final FailingUploads uploads = new FailingUploads(new SteadyClock());
-  private final String probe = ConditionProbe.newTestObject();
+  private final UploadFailureTracker uploads = new UploadFailureTracker(new MonotonicClock());
+  private final String probe = ConditionalWriteProbe.newTestObject();
 
   private volatile Optional<String> readProblem = Optional.empty();
   private volatile Optional<StoreException> writeProblem = Optional.empty();
@@ -89,16 +92,22 @@ final class BucketHealth {
     }
   }
 
-  FailingUploads uploads() {
+  UploadFailureTracker uploads() {
     return uploads;
   }
 
-  /** Returns the problem to show in the status. Failing uploads are included, but do not block work, because only another upload can show that they have ended. */
+  /**
+   * Returns the problem to show in the status. Failing uploads are included, but do not block work,
+   * because only another upload can show that they have ended.
+   */
   Optional<String> problem() {
     return refusal().isPresent() ? Optional.empty() : outage().or(uploads::problem);
   }
 
-  /** Returns why a readable bucket refuses writes. This is no {@link #problem}, because its images can still be served. */
+  /**
+   * Returns why a readable bucket refuses writes. This is no {@link #problem}, because its images
+   * can still be served.
+   */
   Optional<WriteRefusal> refusal() {
     return readProblem.isEmpty() ? writeProblem.flatMap(BucketErrors::refusal) : Optional.empty();
   }

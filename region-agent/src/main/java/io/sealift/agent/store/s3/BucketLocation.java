@@ -9,7 +9,7 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +27,9 @@ public final class BucketLocation implements StoreLocation {
   /**
    * Creates the S3 client, without sending a request.
    *
-   * @param scratch the agent's directory for segments before their upload 
- * @throws StoreException if no S3 client can be created from the settings of the bucket
- */
+   * @param scratch the agent's directory for segments before their upload
+   * @throws StoreException if no S3 client can be created from the settings of the bucket
+   */
   public BucketLocation(BucketSettings settings, Path scratch, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
@@ -59,14 +59,14 @@ public final class BucketLocation implements StoreLocation {
       throw new StoreException(
           FailureCode.STORE_FAILED,
           "cannot use %s: its lifecycle rule \"%s\" would delete images and keys; remove the rule"
-              .formatted(this, ForeignText.of(rule.get())));
+              .formatted(this, TextSanitizer.of(rule.get())));
     }
   }
 
   private synchronized boolean hasConditions() throws StoreException {
     if (hasConditions == null) {
       try {
-        hasConditions = ConditionProbe.holds(bucket);
+        hasConditions = ConditionalWriteProbe.holds(bucket);
       } catch (StoreException e) {
         refusesWrites = BucketErrors.refusal(e).isPresent();
         throw e;

@@ -5,13 +5,13 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.sealift.agent.store.AttemptFile;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.SharedFiles;
-import io.sealift.agent.store.SpareFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreSpace;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.SweepRules;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.SnapshotId;
@@ -21,7 +21,7 @@ import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,8 +47,8 @@ final class BucketStore implements SegmentStore {
   private final boolean isConditional;
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
-  private final UnreadableObjects unreadable;
-  private final BufferedObjects buffered;
+  private final LostObjectDetector unreadable;
+  private final BufferedObjectCache buffered;
 
   /** Snapshots that were seen prepared and unfinished. This saves requests before each segment. */
   private final Cache<SnapshotId, Boolean> open =
@@ -66,8 +66,8 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
-    this.buffered = new BufferedObjects(scratch, new SteadyClock());
-    this.unreadable = new UnreadableObjects(health::tryAll, new SteadyClock());
+    this.buffered = new BufferedObjectCache(scratch, new MonotonicClock());
+    this.unreadable = new LostObjectDetector(health::tryAll, new MonotonicClock());
   }
 
   @Override
@@ -118,7 +118,7 @@ final class BucketStore implements SegmentStore {
   }
 
   @Override
-  public SpareFiles spare() {
+  public TransferCache cache() {
     return scratch.spareFiles();
   }
 
@@ -188,7 +188,7 @@ final class BucketStore implements SegmentStore {
   }
 
   /** An object is missing only if the bucket still holds the store. */
-  private <T> Optional<T> find(UnreadableObjects.Read<Optional<T>> lookup) throws StoreException {
+  private <T> Optional<T> find(LostObjectDetector.Read<Optional<T>> lookup) throws StoreException {
     health.requireReadable();
     Optional<T> found = lookup.get();
     if (found.isEmpty()) {
@@ -244,7 +244,10 @@ final class BucketStore implements SegmentStore {
         .toList();
   }
 
-  /** Synchronized, so that the first manifest also wins without conditional writes. Such a region has only one agent. */
+  /**
+   * Synchronized, so that the first manifest also wins without conditional writes. Such a region
+   * has only one agent.
+   */
   @Override
   public synchronized byte[] commit(SnapshotId snapshot, byte[] manifest) throws StoreException {
     open.invalidate(snapshot);
@@ -282,7 +285,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void retain(SnapshotId snapshot, Set<SegmentFileName> files) throws StoreException {
-    spare().deleteParts(snapshot);
+    cache().deleteParts(snapshot);
     for (String name : bucket.names(ObjectNames.folder(snapshot))) {
       if (StoreLayout.isStray(ObjectNames.fileOf(name), files)) {
         bucket.delete(name);
@@ -292,7 +295,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public void delete(SnapshotId snapshot, Runnable progress) throws StoreException {
-    spare().deleteOf(snapshot);
+    cache().deleteOf(snapshot);
     requireMounted();
     open.invalidate(snapshot);
     bucket.delete(ObjectNames.prepared(snapshot));

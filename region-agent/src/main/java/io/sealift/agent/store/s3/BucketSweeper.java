@@ -77,7 +77,8 @@ final class BucketSweeper implements Runnable {
           current = snapshot;
         }
         objects.add(entry);
-      } else if (ConditionProbe.isTestObject(entry.name()) && entry.writtenAt().isBefore(old)) {
+      } else if (ConditionalWriteProbe.isTestObject(entry.name())
+          && entry.writtenAt().isBefore(old)) {
         bucket.delete(entry.name());
       }
     }
@@ -105,7 +106,7 @@ final class BucketSweeper implements Runnable {
         uncommitted.add(snapshot);
         return false;
       }
-      Set<SegmentFileName> named = rules.namedFiles().in(manifest.get());
+      Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
       List<Bucket.Entry> strays =
           objects.stream()
               .filter(object -> StoreLayout.isStray(ObjectNames.fileOf(object.name()), named))

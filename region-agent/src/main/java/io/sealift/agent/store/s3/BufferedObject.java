@@ -23,7 +23,10 @@ final class BufferedObject implements StoredFile {
   private final BitSet present = new BitSet();
   private int next;
 
-  /** Whether a read has gone backwards. Gaps are then no longer skipped, because two readers far apart would cause a new request for each part. */
+  /**
+   * Whether a read has gone backwards. Gaps are then no longer skipped, because two readers far
+   * apart would cause a new request for each part.
+   */
   private boolean wentBack;
 
   private volatile @Nullable StoreException failure;

@@ -5,7 +5,10 @@ import software.amazon.awssdk.services.s3.model.ExpirationStatus;
 import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 
-/** Reads a bucket's lifecycle rules. An expiration rule is dangerous, because it first deletes a store's oldest objects: its marker and key ring. */
+/**
+ * Reads a bucket's lifecycle rules. An expiration rule is dangerous, because it first deletes a
+ * store's oldest objects: its marker and key ring.
+ */
 final class LifecycleRules {
   private LifecycleRules() {}
 

@@ -28,14 +28,14 @@ final class ObjectReader implements StoredFile {
 
   /** Requests a range of the object. Fails if the object is missing. */
   @FunctionalInterface
-  interface Ranges {
-    Bucket.Part get(ByteRange range) throws StoreException;
+  interface RangeFetcher {
+    Bucket.ObjectRange get(ByteRange range) throws StoreException;
   }
 
   private final BucketUrl url;
   private final String name;
-  private final UnreadableObjects unreadable;
-  private final Ranges ranges;
+  private final LostObjectDetector unreadable;
+  private final RangeFetcher ranges;
   private final long lengthBytes;
 
   /** Delivers the bytes from {@link #next} to {@link #end}. */
@@ -47,9 +47,13 @@ final class ObjectReader implements StoredFile {
 
   /** Requests the first range. {@code name} is the segment's name for users. */
   ObjectReader(
-      BucketUrl url, String name, UnreadableObjects unreadable, Ranges ranges, ByteRange first)
+      BucketUrl url,
+      String name,
+      LostObjectDetector unreadable,
+      RangeFetcher ranges,
+      ByteRange first)
       throws StoreException {
-    Bucket.Part part = unreadable.read(name, first.first(), () -> ranges.get(first));
+    Bucket.ObjectRange part = unreadable.read(name, first.first(), () -> ranges.get(first));
     this.unreadable = unreadable;
     this.url = url;
     this.name = name;

@@ -4,8 +4,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureCode;
 import io.sealift.runtime.telemetry.MetricNames;
-import io.sealift.security.tls.LibraryTrust;
-import io.sealift.security.tls.ReloadingTrust;
+import io.sealift.security.tls.ReloadingTrustStore;
+import io.sealift.security.tls.SystemTrustProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -39,17 +39,23 @@ public final class S3Clients {
   /** Some routers silently forget a connection after 30 idle seconds. */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
-  /** Each open segment holds a connection. The agent limits its readers, so this limit is never reached. */
+  /**
+   * Each open segment holds a connection. The agent limits its readers, so this limit is never
+   * reached.
+   */
   private static final int MAX_CONNECTIONS = 4096;
 
   private S3Clients() {}
 
-  /** Returns a client that counts its requests. Sends nothing yet. The caller must close it. 
- * @throws StoreException with {@code STORE_FAILED} if {@code AWS_ENDPOINT_URL} is malformed, or {@code s3.ca} cannot be read
- */
+  /**
+   * Returns a client that counts its requests. Sends nothing yet. The caller must close it.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if {@code AWS_ENDPOINT_URL} is malformed, or
+   *     {@code s3.ca} cannot be read
+   */
   public static S3Client create(BucketSettings settings, MeterRegistry meters)
       throws StoreException {
-    LibraryTrust.install();
+    SystemTrustProvider.install();
     Optional<URI> endpoint = endpoint(settings);
     S3ClientBuilder builder =
         S3Client.builder()
@@ -105,14 +111,17 @@ public final class S3Clients {
       return http;
     }
     try {
-      TrustManager[] trust = {new ReloadingTrust(settings.authority().get())};
+      TrustManager[] trust = {new ReloadingTrustStore(settings.authority().get())};
       return http.tlsTrustManagersProvider(() -> trust);
     } catch (IOException e) {
       throw StoreException.of("use s3.ca", e);
     }
   }
 
-  /** Finds the S3 region. The SDK's default provider chain would wait for the metadata service of EC2, which most sites lack. */
+  /**
+   * Finds the S3 region. The SDK's default provider chain would wait for the metadata service of
+   * EC2, which most sites lack.
+   */
   private static Region region(BucketSettings settings) {
     try {
       return settings

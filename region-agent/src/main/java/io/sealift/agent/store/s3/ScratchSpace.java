@@ -1,7 +1,7 @@
 package io.sealift.agent.store.s3;
 
-import io.sealift.agent.store.SpareFiles;
 import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.TransferCache;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
@@ -10,7 +10,7 @@ import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -41,12 +41,12 @@ final class ScratchSpace {
   private final Path directory;
   private final long limitBytes;
   private final DiskReserve disk;
-  private final SpareFiles spareFiles;
-  private final Map<User, Long> taken = new HashMap<>();
+  private final TransferCache spareFiles;
+  private final Map<FileOwner, Long> taken = new HashMap<>();
   private final Map<FileChannel, Long> spare = new HashMap<>();
 
   /** The writer of a scratch file. Any thread may call it. */
-  interface User {
+  interface FileOwner {
     /** Whether the file's upload hangs. Java cannot end a write to a frozen server. */
     boolean hangs();
 
@@ -60,13 +60,13 @@ final class ScratchSpace {
     try {
       Directories.create(directory);
       this.disk = new DiskReserve(directory, reserveBytes);
-      this.spareFiles = new SpareFiles(directory, disk);
+      this.spareFiles = new TransferCache(directory, disk);
     } catch (IOException e) {
       throw StoreException.of("use %s for scratch files".formatted(directory), e);
     }
   }
 
-  SpareFiles spareFiles() {
+  TransferCache spareFiles() {
     return spareFiles;
   }
 
@@ -131,7 +131,7 @@ final class ScratchSpace {
   }
 
   /** Waits until the bytes fit into the limit and onto the disk. */
-  void take(User user, long bytes, StopSignal stop) throws FailureException {
+  void take(FileOwner user, long bytes, StopSignal stop) throws FailureException {
     if (bytes > limitBytes) {
       throw new StoreException(
           FailureCode.NO_SPACE,
@@ -139,7 +139,7 @@ final class ScratchSpace {
               .formatted((bytes >> 20) + 1, limitBytes >> 20));
     }
     try {
-      Retries wait = new Retries(Backoff.NEARBY, TIMEOUT);
+      RetryLoop wait = new RetryLoop(Backoff.NEARBY, TIMEOUT);
       while (!tryTake(user, bytes)) {
         stop.check();
         if (wait.isOver()) {
@@ -153,10 +153,10 @@ final class ScratchSpace {
     }
   }
 
-  private synchronized boolean tryTake(User user, long bytes)
+  private synchronized boolean tryTake(FileOwner user, long bytes)
       throws IOException, InterruptedException {
-    List.copyOf(taken.keySet()).stream().filter(User::hangs).forEach(User::close);
-    spareFiles.giveWay(Math.min(limitBytes, usedBytes() + bytes));
+    List.copyOf(taken.keySet()).stream().filter(FileOwner::hangs).forEach(FileOwner::close);
+    spareFiles.evictFor(Math.min(limitBytes, usedBytes() + bytes));
     for (boolean waited = false;
         usedBytes() + bytes > Math.min(limitBytes, disk.freeBytes());
         waited = true) {
@@ -172,12 +172,15 @@ final class ScratchSpace {
     return true;
   }
 
-  synchronized void free(User user) {
+  synchronized void free(FileOwner user) {
     taken.remove(user);
     notifyAll();
   }
 
-  /** Reports an error of the scratch disk as an outage, so that the copy waits: another agent may have space, and deleting images would not help. */
+  /**
+   * Reports an error of the scratch disk as an outage, so that the copy waits: another agent may
+   * have space, and deleting images would not help.
+   */
   static StoreException failed(IOException cause) {
     return new StoreException(
         FailureCode.STORE_UNAVAILABLE,

@@ -5,7 +5,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
 import io.sealift.runtime.schedule.Backoff;
-import io.sealift.runtime.schedule.Retries;
+import io.sealift.runtime.schedule.RetryLoop;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,7 @@ import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Collects a segment in a scratch file, because its head is written last. Then uploads it. */
-final class SegmentUpload implements AttemptFile, ScratchSpace.User {
+final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
 
   private static final int BUFFER_BYTES = 128 << 10;
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
@@ -31,7 +31,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   private final ScratchSpace space;
-  private final FailingUploads uploads;
+  private final UploadFailureTracker uploads;
   private final Destination destination;
   private final FileChannel file;
   private final long startNanos = System.nanoTime();
@@ -40,7 +40,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   private long lengthBytes;
 
   SegmentUpload(
-      ScratchSpace space, FileChannel file, FailingUploads uploads, Destination destination) {
+      ScratchSpace space, FileChannel file, UploadFailureTracker uploads, Destination destination) {
     this.space = space;
     this.uploads = uploads;
     this.destination = destination;
@@ -95,13 +95,13 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   /**
-   * Uploads the file. In an outage, retries for up to a minute, but no longer than it took to receive the segment. So a slow link rarely carries it
-   * twice.
+   * Uploads the file. In an outage, retries for up to a minute, but no longer than it took to
+   * receive the segment. So a slow link rarely carries it twice.
    */
   @Override
   public void complete() throws StoreException {
-    Retries retries =
-        new Retries(
+    RetryLoop retries =
+        new RetryLoop(
             Backoff.CONNECTION,
             Duration.ofNanos(Math.min(System.nanoTime() - startNanos, MAX_TIMEOUT.toNanos())));
     RequestBody body =
@@ -141,8 +141,8 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.User {
   }
 
   /**
-   * Streams the scratch file, and checks the stop signal for each read. So a slow upload does not count as hung, and a cancel ends
-   * it.
+   * Streams the scratch file, and checks the stop signal for each read. So a slow upload does not
+   * count as hung, and a cancel ends it.
    */
   private final class FileBytes extends InputStream {
     private long position;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.kms.CachedKeys;
+import io.sealift.agent.kms.CachingKeyWrapper;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsContract;
@@ -69,15 +69,15 @@ class KeyRingBucketIT extends KmsContract {
     }
   }
 
-  private KeyRingPlace place(String agent) throws IOException, InterruptedException {
-    return new KeyRingPlace(
+  private KeyRingLocation place(String agent) throws IOException, InterruptedException {
+    return new KeyRingLocation(
         vault.keys("a", home.resolve(agent)),
         bucket::sharedFiles,
         new SimpleMeterRegistry(),
         clock);
   }
 
-  private Kms agent(KeyRingPlace place) throws KmsException {
+  private Kms agent(KeyRingLocation place) throws KmsException {
     return LoneKms.ring(place, REGION, clock).keyService();
   }
 
@@ -100,7 +100,7 @@ class KeyRingBucketIT extends KmsContract {
   void agentsThatStartAndChangeTheRingAtOnceLoseNoKey() throws Exception {
     List<FutureTask<Kms>> agents = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      KeyRingPlace place = place(name);
+      KeyRingLocation place = place(name);
       agents.add(
           new FutureTask<>(
               () -> {
@@ -124,11 +124,11 @@ class KeyRingBucketIT extends KmsContract {
   void readsCostNoRequestsAndADirectiveShowsTheChangeOfAnotherAgent() throws Exception {
     Kms other = kms();
     create(other, KEY, OWNER);
-    KnownKeys known = new KnownKeys(REGION);
+    KeyDirectiveTracker known = new KeyDirectiveTracker(REGION);
     RegionKeyRing ring = new RegionKeyRing(place("two"), known, clock, clock, new SecureRandom());
     LoneKms.create(ring, REGION, known, new RandomIdSource());
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
     WrappedKey wrapped = wrapOnce(other, CUSTOMER, OWNER);
     keys.unwrap(wrapped, CONTEXT).close();
     long before = requests();
@@ -139,7 +139,7 @@ class KeyRingBucketIT extends KmsContract {
     assertThat(requests()).isEqualTo(before);
 
     change(other, KeyAction.ROTATE, OWNER);
-    known.heard(new KeyKnown(change(other, KeyAction.DISABLE, OWNER), List.of(), Optional.empty()));
+    known.apply(new KeyKnown(change(other, KeyAction.DISABLE, OWNER), List.of(), Optional.empty()));
 
     assertThat(ring.check().missing()).isEmpty();
     assertRefused(FailureCode.KEY_DISABLED, () -> keys.unwrap(wrapped, CONTEXT));
@@ -147,7 +147,7 @@ class KeyRingBucketIT extends KmsContract {
 
   @Test
   void aLocalRingMovesInAndAStaleOneNeverWins() throws Exception {
-    KeyRingPlace local = KeyRingPlace.in(home.resolve("one"));
+    KeyRingLocation local = KeyRingLocation.in(home.resolve("one"));
     WrappedKey older = wrapOnce(agent(local), KeyReference.DEFAULT, OWNER);
     KeyRingCopy stale = KeyRingCopy.read(place("one"));
     create(kms(), KEY, OWNER);
@@ -157,7 +157,8 @@ class KeyRingBucketIT extends KmsContract {
 
     stale.restoreTo(local, NOW);
     assertThatThrownBy(
-            () -> agent(KeyRingPlace.of(KeySettings.in(home.resolve("one")), bucket::sharedFiles)))
+            () ->
+                agent(KeyRingLocation.of(KeySettings.in(home.resolve("one")), bucket::sharedFiles)))
         .hasMessageContaining("keys.vault settings");
     assertThat(customerKeys(kms())).hasSize(1);
 
@@ -173,7 +174,9 @@ class KeyRingBucketIT extends KmsContract {
         home.resolve("keys.sealed"),
         bucket.sharedFiles().orElseThrow().read("keys/keys.sealed").orElseThrow().bytes());
 
-    agent(KeyRingPlace.of(vault.keys("a", home), Optional::empty)).unwrap(wrapped, CONTEXT).close();
+    agent(KeyRingLocation.of(vault.keys("a", home), Optional::empty))
+        .unwrap(wrapped, CONTEXT)
+        .close();
   }
 
   @Test
@@ -181,7 +184,7 @@ class KeyRingBucketIT extends KmsContract {
     WrappedKey wrapped = wrapOnce(kms(), KeyReference.DEFAULT, OWNER);
     Map<String, byte[]> saved = KeyRingCopy.read(place("one")).files();
     assertThat(saved).containsOnlyKeys("keys.sealed");
-    assertThatThrownBy(() -> KeyRingCopy.of(saved, KeyRingPlace.in(home)))
+    assertThatThrownBy(() -> KeyRingCopy.of(saved, KeyRingLocation.in(home)))
         .hasMessageContaining("Vault protects it");
     KeyRingCopy backup = KeyRingCopy.of(saved, place("two"));
 
@@ -194,17 +197,17 @@ class KeyRingBucketIT extends KmsContract {
     }
     assertThat(backup.restoreTo(place("two"), NOW).changes()).isEmpty();
 
-    RingFiles files = place("two").files();
-    files.write(RingFiles.RING, files.read(RingFiles.RING), new byte[9]);
+    KeyRingStorage files = place("two").files();
+    files.write(KeyRingStorage.RING, files.read(KeyRingStorage.RING), new byte[9]);
     assertThat(backup.restoreTo(place("two"), NOW).changes()).hasSize(2).endsWith("restored");
     kms().unwrap(wrapped, CONTEXT).close();
   }
 
   @Test
   void aRingUnderAPasswordIsRefusedInTheBucket() throws Exception {
-    agent(KeyRingPlace.in(home.resolve("one")));
+    agent(KeyRingLocation.in(home.resolve("one")));
     Path local = home.resolve("one/keys.sealed");
-    place("one").files().write(RingFiles.RING, Optional.empty(), Files.readAllBytes(local));
+    place("one").files().write(KeyRingStorage.RING, Optional.empty(), Files.readAllBytes(local));
     Files.delete(local);
 
     assertThatThrownBy(() -> agent(place("one")))

@@ -33,11 +33,11 @@ class KeyRingCopyTest {
 
   @TempDir private Path home;
   private final SecureRandom random = new SecureRandom();
-  private StoredRing directory;
+  private PersistentKeyRing directory;
 
   @BeforeEach
   void aRingWithOneKey() throws KmsException {
-    directory = new StoredRing(place(), random);
+    directory = new PersistentKeyRing(place(), random);
     directory.create(new KeyRing(new KeyRingId("kr-1"), REGION, List.of(entry(KEY)), List.of()));
   }
 
@@ -62,7 +62,7 @@ class KeyRingCopyTest {
     for (Map.Entry<String, byte[]> file : copy.files().entrySet()) {
       AtomicFile.writePrivate(home.resolve(file.getKey()), file.getValue());
     }
-    directory = new StoredRing(place(), random);
+    directory = new PersistentKeyRing(place(), random);
   }
 
   private byte[] file() throws IOException {
@@ -76,7 +76,7 @@ class KeyRingCopyTest {
     byte[] newer = file();
 
     assertThat(backup.restoreTo(place(), NOW))
-        .isEqualTo(new KeyRingCopy.Restored(List.of(), List.of()));
+        .isEqualTo(new KeyRingCopy.RestoreResult(List.of(), List.of()));
     assertThat(file()).isEqualTo(newer);
   }
 
@@ -97,7 +97,7 @@ class KeyRingCopyTest {
     assertThat(backup.restoreTo(place(), NOW).changes())
         .containsExactly("brought back version 2 of key key-a, key key-b");
 
-    KeyRing restored = new StoredRing(place(), random).read();
+    KeyRing restored = new PersistentKeyRing(place(), random).read();
     assertThat(restored.keys())
         .extracting(KeyRing.Entry::material)
         .usingRecursiveComparison()
@@ -157,7 +157,7 @@ class KeyRingCopyTest {
     assertThat(List.of(saved, rotated, KeyRingCopy.read(place()).state())).doesNotHaveDuplicates();
   }
 
-  private KeyRingPlace place() {
-    return KeyRingPlace.in(home);
+  private KeyRingLocation place() {
+    return KeyRingLocation.in(home);
   }
 }

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.cipher.PasswordSeal;
+import io.sealift.security.cipher.PasswordCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -22,20 +22,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore moves a damaged key ring away, but must leave that of a later release. */
 class NewerKeyRingTest {
-  private final KeyRingPlace place;
+  private final KeyRingLocation place;
   private final KeyRingCopy backup;
   private final Path file;
 
   NewerKeyRingTest(@TempDir Path root) throws Exception {
-    place = KeyRingPlace.in(root.resolve("keys"));
+    place = KeyRingLocation.in(root.resolve("keys"));
     var unused = LoneKms.ring(place, new RegionId("north"), Clock.systemUTC()).keyService();
     backup = KeyRingCopy.read(place);
-    file = root.resolve("keys").resolve(RingFiles.RING);
+    file = root.resolve("keys").resolve(KeyRingStorage.RING);
   }
 
   private void assertRefused(byte[] ring, String reason) throws IOException {
     Files.write(file, ring);
-    assertThatThrownBy(() -> new StoredRing(place, new SecureRandom()).change(same -> same))
+    assertThatThrownBy(() -> new PersistentKeyRing(place, new SecureRandom()).change(same -> same))
         .hasMessageContaining(reason);
     assertThatThrownBy(() -> backup.restoreTo(place, Instant.EPOCH)).hasMessageContaining(reason);
     assertThat(file).hasBinaryContent(ring);
@@ -44,8 +44,8 @@ class NewerKeyRingTest {
   @ParameterizedTest
   @CsvSource({"later, needs a newer Sealift", "needsRelease, needs Sealift 99.0.0"})
   void aNewFieldIsNeverDropped(String field, String reason) throws Exception {
-    PasswordSeal seal =
-        PasswordSeal.of(place.passwords().all().get(0), Files.readAllBytes(file)).orElseThrow();
+    PasswordCipher seal =
+        PasswordCipher.of(place.passwords().all().get(0), Files.readAllBytes(file)).orElseThrow();
     ObjectNode ring = StrictJson.mapper().valueToTree(backup.ring());
 
     assertRefused(

@@ -26,7 +26,7 @@ import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRingFindings.MissingKey;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.sealift.protocol.message.WrappedKey;
@@ -57,7 +57,7 @@ class RegionKeyRingTest {
 
   @TempDir private Path home;
   private final ManualTime clock = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));
-  private final KnownKeys known = new KnownKeys(REGION);
+  private final KeyDirectiveTracker known = new KeyDirectiveTracker(REGION);
   private final RandomIdSource ids = new RandomIdSource();
   private Instant latest = Instant.MAX;
   private RegionKeyRing ring;
@@ -68,7 +68,7 @@ class RegionKeyRingTest {
   void aRingWithOneCustomerKey() throws KmsException {
     ring =
         new RegionKeyRing(
-            KeyRingPlace.in(home),
+            KeyRingLocation.in(home),
             known,
             clock,
             () -> clock.instant().isBefore(latest) ? clock.instant() : latest,
@@ -81,7 +81,7 @@ class RegionKeyRingTest {
   }
 
   private void newer(String recordKey) {
-    known.heardNewer(recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
+    known.markNeedsUpgrade(recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
   }
 
   @Test
@@ -114,19 +114,19 @@ class RegionKeyRingTest {
   }
 
   private void mayDestroy(boolean may) {
-    known.heard(
+    known.apply(
         new KeyRingAccepted(
             REGION, Optional.of(ringId), Optional.empty(), true, may, true, List.of(), false));
   }
 
   private void journal(KeyDescription key, Integer... lost) {
-    known.heard(new KeyKnown(key, List.of(lost), Optional.empty()));
+    known.apply(new KeyKnown(key, List.of(lost), Optional.empty()));
   }
 
   private KeyDescription change(KeyAction action, KeyId key) throws KmsException {
     clock.advance(Duration.ofSeconds(1));
-    TaskHead head =
-        new TaskHead(new TaskId(TaskId.PREFIX + ids.next()), 1, new CopyJobId("j-1"), REGION);
+    TaskHeader head =
+        new TaskHeader(new TaskId(TaskId.PREFIX + ids.next()), 1, new CopyJobId("j-1"), REGION);
     return kms.change(
         new TaskMessage.ChangeKey(
             head,
@@ -165,7 +165,7 @@ class RegionKeyRingTest {
 
   @Test
   void aRingFromAJoinLineGetsOneNewVersionOfEachKey() throws Exception {
-    ring.copy().orElseThrow().retireVersions(ring.place());
+    ring.copy().orElseThrow().retireVersions(ring.location());
     ring.check();
     ring.check();
 
@@ -299,7 +299,11 @@ class RegionKeyRingTest {
   void aRingServesNothingBeforeACoordinatorHasNamedIt() {
     RegionKeyRing early =
         new RegionKeyRing(
-            KeyRingPlace.in(home), new KnownKeys(REGION), clock, clock, new SecureRandom());
+            KeyRingLocation.in(home),
+            new KeyDirectiveTracker(REGION),
+            clock,
+            clock,
+            new SecureRandom());
 
     assertRefused(
         new LocalKms(early, clock, new SecureRandom())::list, "does not hold the key ring");
@@ -389,7 +393,7 @@ class RegionKeyRingTest {
   }
 
   private void storeNeeds(KeyId... keys) {
-    known.heard(
+    known.apply(
         new KeyRingAccepted(
             REGION,
             Optional.of(ringId),
@@ -403,7 +407,7 @@ class RegionKeyRingTest {
 
   @Test
   void aRingFromBeforeVaultIsRefusedAndEncryptsNothing() {
-    known.heard(
+    known.apply(
         new KeyRingAccepted(
             REGION, Optional.of(ringId), Optional.empty(), true, true, true, List.of(), true));
 
@@ -420,7 +424,7 @@ class RegionKeyRingTest {
             List.of(ring.newMaterial()));
     assertThatThrownBy(() -> ring.change(old -> old.with(large))).hasMessageContaining("no room");
 
-    new StoredRing(ring.place(), new SecureRandom()).change(old -> old.with(large));
+    new PersistentKeyRing(ring.location(), new SecureRandom()).change(old -> old.with(large));
     assertThat(change(KeyAction.DISABLE, KEY).state()).isEqualTo(KeyState.DISABLED);
   }
 

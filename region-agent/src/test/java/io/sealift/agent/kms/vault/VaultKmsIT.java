@@ -7,15 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.agent.kms.CachedKeys;
+import io.sealift.agent.kms.CachingKeyWrapper;
+import io.sealift.agent.kms.ExternalMasterKey;
 import io.sealift.agent.kms.KeyVersionContract;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.Kms;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
-import io.sealift.agent.kms.OuterKey;
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.RegionKeyRing;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.agent.testing.VaultServer;
@@ -54,11 +54,11 @@ class VaultKmsIT extends KeyVersionContract {
 
   private RegionKeyRing ring(String key) throws IOException, InterruptedException, KmsException {
     return LoneKms.ring(
-        new KeyRingPlace(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
+        new KeyRingLocation(vault.keys(key, home), Optional::empty, meters, clock), REGION, clock);
   }
 
   private Kms withoutVault() throws KmsException {
-    return LoneKms.ring(KeyRingPlace.in(home), REGION, clock).keyService();
+    return LoneKms.ring(KeyRingLocation.in(home), REGION, clock).keyService();
   }
 
   @Override
@@ -80,7 +80,7 @@ class VaultKmsIT extends KeyVersionContract {
   void aDiskCostsOneCallEachMinuteAndSoDoesAnAgentAtRest() throws Exception {
     RegionKeyRing ring = ring("contract");
     Kms kms = ring.keyService();
-    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
     long atStart = calls();
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
     for (int second = 0; second < 600; second++, clock.advance(Duration.ofSeconds(1))) {
@@ -99,7 +99,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void aRevokedTokenStopsACachedKeyUntilTheFileHasANewOne() throws Exception {
     Kms kms = ring("revoked").keyService();
-    KeyWrapper keys = new CachedKeys(kms, kms, clock);
+    KeyWrapper keys = new CachingKeyWrapper(kms, kms, clock);
     WrappedKey wrapped = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
     keys.unwrap(wrapped, CONTEXT).close();
 
@@ -118,7 +118,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void olderKeysStillOpenButAnOlderRingOpensNoNewOnes() throws Exception {
     WrappedKey older = wrapOnce(withoutVault(), KeyReference.DEFAULT, OWNER);
-    KeyRingCopy stolen = KeyRingCopy.read(KeyRingPlace.in(home));
+    KeyRingCopy stolen = KeyRingCopy.read(KeyRingLocation.in(home));
 
     Kms kms = kms();
     WrappedKey newer = wrapOnce(kms, KeyReference.DEFAULT, OWNER);
@@ -128,7 +128,7 @@ class VaultKmsIT extends KeyVersionContract {
     assertThat(newer.needsVault()).isTrue();
     assertThat(home.resolve("password")).doesNotExist();
     assertThatThrownBy(this::withoutVault).hasMessageContaining("keys.vault settings");
-    KeyRingPlace ofThief = KeyRingPlace.in(home.resolve("thief"));
+    KeyRingLocation ofThief = KeyRingLocation.in(home.resolve("thief"));
     stolen.restoreTo(ofThief, NOW);
     Kms thief = LoneKms.ring(ofThief, REGION, clock).keyService();
     assertRefused(FailureCode.KEY_NOT_FOUND, () -> thief.unwrap(newer, CONTEXT));
@@ -137,7 +137,7 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void aMisspeltNameCreatesNoKeyAlsoWithAWidePolicy() throws Exception {
     Path token = Files.writeString(home.resolve("token"), VaultServer.ROOT_TOKEN);
-    OuterKey key =
+    ExternalMasterKey key =
         new VaultKey(
             new VaultSettings(
                 vault.key("contract").url(),
@@ -184,10 +184,10 @@ class VaultKmsIT extends KeyVersionContract {
   @Test
   void anOlderBackupCountsAsNoneAndReplacesNoRingUnderAnotherKey() throws Exception {
     withoutVault();
-    KeyRingCopy older = KeyRingCopy.read(KeyRingPlace.in(home));
+    KeyRingCopy older = KeyRingCopy.read(KeyRingLocation.in(home));
 
     assertThat(ring("contract").copy().orElseThrow().state()).isNotEqualTo(older.state());
-    KeyRingPlace wrong = KeyRingPlace.of(vault.keys("wrong", home), Optional::empty);
+    KeyRingLocation wrong = KeyRingLocation.of(vault.keys("wrong", home), Optional::empty);
     assertThatThrownBy(() -> older.restoreTo(wrong, NOW))
         .hasMessageContaining("check keys.vault.key");
   }

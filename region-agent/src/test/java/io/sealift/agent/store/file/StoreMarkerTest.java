@@ -43,7 +43,7 @@ class StoreMarkerTest {
     assertThat(first.identity().clusterId()).isEmpty();
 
     StoreIdentity accepted = new StoreIdentity(first.identity().storeId(), Optional.of(CLUSTER));
-    first.keep(accepted);
+    first.recordCluster(accepted);
 
     assertThat(open(root).identity()).isEqualTo(accepted);
     assertThat(open(directory.resolve("other")).identity()).isNotEqualTo(accepted);
@@ -109,16 +109,16 @@ class StoreMarkerTest {
     StoreAdmission admission = new StoreAdmission(NORTH, mine);
     assertThat(admission.await(Duration.ZERO)).isEqualTo(Verdict.UNKNOWN);
 
-    admission.heard(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));
+    admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), CLUSTER));
     assertThat(admission.verdict()).isEqualTo(Verdict.UNKNOWN);
 
-    admission.heard(new StoreAccepted(SOUTH, new StoreId("st-2"), OTHER_CLUSTER));
+    admission.apply(new StoreAccepted(SOUTH, new StoreId("st-2"), OTHER_CLUSTER));
     assertThat(admission.verdict()).isEqualTo(Verdict.ANOTHER_CLUSTER);
 
-    admission.heard(new StoreAccepted(NORTH, new StoreId("st-3"), OTHER_CLUSTER));
+    admission.apply(new StoreAccepted(NORTH, new StoreId("st-3"), OTHER_CLUSTER));
     assertThat(admission.verdict()).isEqualTo(Verdict.ANOTHER_STORE);
 
-    admission.heard(new StoreAccepted(NORTH, new StoreId("st-1"), OTHER_CLUSTER));
+    admission.apply(new StoreAccepted(NORTH, new StoreId("st-1"), OTHER_CLUSTER));
     assertThat(admission.await(Duration.ofMinutes(1))).isEqualTo(Verdict.ACCEPTED);
     assertThat(admission.identity().clusterId()).contains(OTHER_CLUSTER);
   }
@@ -149,7 +149,7 @@ class StoreMarkerTest {
         marker, "{\"format\":2,\"region\":\"north\",\"storeId\":\"st-1\",\"later\":1}");
     StoreIdentity accepted = new StoreIdentity(new StoreId("st-1"), Optional.of(CLUSTER));
 
-    open(directory).keep(accepted);
+    open(directory).recordCluster(accepted);
 
     assertThat(open(directory).identity()).isEqualTo(accepted);
     assertThat(marker).content().contains("\"later\":1");

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.SweepRules;
 import io.sealift.model.AgentId;
@@ -107,14 +107,14 @@ class SweeperTest {
   }
 
   /** What every manifest names. */
-  private record Named(Set<SegmentFileName> files, boolean certain) implements NamedFiles {
+  private record Named(Set<SegmentFileName> files, boolean certain) implements ReferencedFiles {
     @Override
-    public Set<SegmentFileName> in(byte[] manifest) {
+    public Set<SegmentFileName> listedIn(byte[] manifest) {
       return files;
     }
 
     @Override
-    public boolean areCertain(SnapshotId snapshot) {
+    public boolean isManifestVerified(SnapshotId snapshot) {
       return certain;
     }
   }
@@ -134,11 +134,11 @@ class SweeperTest {
     List<SnapshotId> reported = new ArrayList<>();
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofHours(1));
 
-    NamedFiles doubtful = new Named(Set.of(named), false);
+    ReferencedFiles doubtful = new Named(Set.of(named), false);
     store.sweeper(new SweepRules(doubtful, ids -> {}, Duration.ofMinutes(10), later)).run();
     assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
 
-    NamedFiles certain = new Named(Set.of(named), true);
+    ReferencedFiles certain = new Named(Set.of(named), true);
     store.sweeper(new SweepRules(certain, reported::addAll, Duration.ofMinutes(10), later)).run();
 
     assertThat(reported).containsExactly(open);
@@ -179,7 +179,7 @@ class SweeperTest {
     write(store, SNAPSHOT, new SegmentFileName(0, ATTEMPT));
     store.commit(SNAPSHOT, new byte[] {1});
 
-    NamedFiles none = new Named(Set.of(), true);
+    ReferencedFiles none = new Named(Set.of(), true);
     store
         .sweeper(new SweepRules(none, ids -> {}, Duration.ofMinutes(10), InstantSource.system()))
         .run();
@@ -199,16 +199,16 @@ class SweeperTest {
     store.commit(SNAPSHOT, new byte[] {1});
     AtomicInteger read = new AtomicInteger();
     AtomicReference<Duration> ahead = new AtomicReference<>(Duration.ofHours(10));
-    NamedFiles counting =
-        new NamedFiles() {
+    ReferencedFiles counting =
+        new ReferencedFiles() {
           @Override
-          public Set<SegmentFileName> in(byte[] manifest) {
+          public Set<SegmentFileName> listedIn(byte[] manifest) {
             read.incrementAndGet();
             return Set.of(kept);
           }
 
           @Override
-          public boolean areCertain(SnapshotId snapshot) {
+          public boolean isManifestVerified(SnapshotId snapshot) {
             return true;
           }
         };
@@ -293,15 +293,15 @@ class SweeperTest {
     store.prepare(SNAPSHOT);
     store.commit(SNAPSHOT, new byte[] {1});
     List<SnapshotId> reported = new ArrayList<>();
-    NamedFiles damaged =
-        new NamedFiles() {
+    ReferencedFiles damaged =
+        new ReferencedFiles() {
           @Override
-          public Set<SegmentFileName> in(byte[] manifest) throws StoreException {
+          public Set<SegmentFileName> listedIn(byte[] manifest) throws StoreException {
             throw new StoreException(FailureCode.STORE_FAILED, "cannot read a manifest");
           }
 
           @Override
-          public boolean areCertain(SnapshotId snapshot) {
+          public boolean isManifestVerified(SnapshotId snapshot) {
             return false;
           }
         };

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.store.AttemptFile;
-import io.sealift.agent.store.NamedFiles;
+import io.sealift.agent.store.ReferencedFiles;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.SegmentStoreContract;
 import io.sealift.agent.store.StoreException;
@@ -224,15 +224,15 @@ class BucketStoreIT extends SegmentStoreContract {
     write(store, new AttemptId("a-2"), new byte[1]);
     store.commit(SNAPSHOT, new byte[1]);
     store.prepare(new SnapshotId("s-2"));
-    NamedFiles named =
-        new NamedFiles() {
+    ReferencedFiles named =
+        new ReferencedFiles() {
           @Override
-          public Set<SegmentFileName> in(byte[] manifest) {
+          public Set<SegmentFileName> listedIn(byte[] manifest) {
             return Set.of(FILE);
           }
 
           @Override
-          public boolean areCertain(SnapshotId snapshot) {
+          public boolean isManifestVerified(SnapshotId snapshot) {
             return true;
           }
         };
@@ -290,14 +290,15 @@ class BucketStoreIT extends SegmentStoreContract {
     SegmentStore store = open();
     write(store, ATTEMPT, new byte[100]);
     AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
-    BufferedObjects buffered = new BufferedObjects(new ScratchSpace(directory, 399, 0), now::get);
-    UnreadableObjects.Read<StoredFile> whole = () -> store.open(SNAPSHOT, FILE);
+    BufferedObjectCache buffered =
+        new BufferedObjectCache(new ScratchSpace(directory, 399, 0), now::get);
+    LostObjectDetector.Read<StoredFile> whole = () -> store.open(SNAPSHOT, FILE);
 
     buffered.open("first", 100, whole).orElseThrow().close();
     buffered.closeIdle();
     assertThat(buffered.open("second", 100, whole)).isEmpty();
 
-    now.set(Instant.EPOCH.plus(BufferedObjects.IDLE));
+    now.set(Instant.EPOCH.plus(BufferedObjectCache.IDLE));
     buffered.closeIdle();
     buffered.open("second", 100, whole).orElseThrow().close();
     buffered.forget("");

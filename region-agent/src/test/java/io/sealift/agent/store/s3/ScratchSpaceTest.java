@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ScratchSpaceTest {
-  private record Upload(ScratchSpace space, boolean hangs) implements ScratchSpace.User {
+  private record Upload(ScratchSpace space, boolean hangs) implements ScratchSpace.FileOwner {
     @Override
     public void close() {
       space.free(this);

@@ -7,7 +7,7 @@ import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.SegmentOpener;
 import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
@@ -38,7 +38,7 @@ public class SealingBenchmark {
       new SnapshotGeometry((long) BLOCK * BLOCKS, BLOCK, BLOCK * BLOCKS);
   private final SealContext content = new SealContext(new SealId(SealId.PREFIX + "jmh"), geometry);
   private final SecureRandom random = new SecureRandom();
-  private final DataKey key = DataKey.draw(random);
+  private final DataKey key = DataKey.generate(random);
   private final byte[] plain = new byte[BLOCK];
   private final byte[] sealed = new byte[BLOCK];
   private final BlockHashes hashes = hashes();
@@ -82,7 +82,7 @@ public class SealingBenchmark {
   private BlockHashes hashes() {
     BitSet all = new BitSet();
     all.set(0, BLOCKS);
-    return new BlockHashes(new Blocks(geometry, 0, all), new byte[BLOCKS * BlockHash.LENGTH]);
+    return new BlockHashes(new BlockSet(geometry, 0, all), new byte[BLOCKS * BlockHash.LENGTH]);
   }
 
   private byte[] sealSegment() {

@@ -12,9 +12,7 @@ public final class Case {
     Sample run() throws IOException, InterruptedException;
   }
 
-  /**
-   * Work that is not timed. A warm-up does what the measured work does, perhaps with less data.
-   */
+  /** Work that is not timed. A warm-up does what the measured work does, perhaps with less data. */
   public interface Step {
     void run() throws IOException, InterruptedException;
   }

@@ -50,9 +50,11 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
     return new ChildProcess(program.getSimpleName(), process, result);
   }
 
-  /** Waits for the result that the class passes to {@link #finish}. 
- * @throws IOException if the process exits without a result, or gives none within 15 minutes
- */
+  /**
+   * Waits for the result that the class passes to {@link #finish}.
+   *
+   * @throws IOException if the process exits without a result, or gives none within 15 minutes
+   */
   public <T> T result(Class<T> type) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(TIMEOUT_MINUTES);
     while (!Files.readString(resultFile).endsWith("\n")) {

@@ -1,7 +1,7 @@
 package io.sealift.benchmark.measure;
 
 /** The result of one case. */
-public sealed interface Outcome permits Series, Outcome.Value, Outcome.NotMeasured {
+public sealed interface Outcome permits SampleSeries, Outcome.Value, Outcome.NotMeasured {
   String name();
 
   /** A single number, such as a size, a time or a ratio. */

@@ -23,8 +23,8 @@ public sealed interface Requirement {
   record Speed(String product, String peer, double least) implements Requirement {
     @Override
     public Optional<Judgement> judge(List<Outcome> outcomes) {
-      return Series.find(outcomes, product)
-          .flatMap(ours -> Series.find(outcomes, peer).map(ours::ratioTo))
+      return SampleSeries.find(outcomes, product)
+          .flatMap(ours -> SampleSeries.find(outcomes, peer).map(ours::ratioTo))
           .map(ratio -> new Judgement(this, ratio, ratio >= least));
     }
   }
@@ -34,11 +34,11 @@ public sealed interface Requirement {
    *
    * @param most the largest share of the image's data
    */
-  record Sent(String product, double most) implements Requirement {
+  record TrafficLimit(String product, double most) implements Requirement {
     @Override
     public Optional<Judgement> judge(List<Outcome> outcomes) {
-      return Series.find(outcomes, product)
-          .map(Series::sentShare)
+      return SampleSeries.find(outcomes, product)
+          .map(SampleSeries::sentShare)
           .map(share -> new Judgement(this, share, share <= most));
     }
   }

@@ -9,7 +9,10 @@ import java.nio.file.Path;
  * waits for the end of a pipe from this process, and then deletes it.
  */
 public final class WorkDirectory implements AutoCloseable {
-  /** The shell script that deletes the directory. A program that is still ending may create another file, so the shell tries again. */
+  /**
+   * The shell script that deletes the directory. A program that is still ending may create another
+   * file, so the shell tries again.
+   */
   private static final String CLEANER =
       "trap '' INT TERM HUP; read -r _; for _ in 1 2 3; do rm -rf -- \"$0\" && break; sleep 1;"
           + " done";

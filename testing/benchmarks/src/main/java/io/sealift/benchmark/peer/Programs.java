@@ -48,17 +48,18 @@ public final class Programs {
 
   public static void run(Path directory, List<String> command, Duration timeout)
       throws IOException, InterruptedException {
-    try (Running running = start(directory, command)) {
+    try (RunningPipeline running = start(directory, command)) {
       running.await(timeout);
     }
   }
 
-  public static Running start(Path directory, List<String> command) throws IOException {
+  public static RunningPipeline start(Path directory, List<String> command) throws IOException {
     return pipeline(directory, List.of(command));
   }
 
   /** Starts a pipeline: each program reads the output of the previous one. */
-  public static Running pipeline(Path directory, List<List<String>> commands) throws IOException {
+  public static RunningPipeline pipeline(Path directory, List<List<String>> commands)
+      throws IOException {
     File output = File.createTempFile("output", ".txt", directory.toFile());
     List<ProcessBuilder> builders = new ArrayList<>();
     for (List<String> command : commands) {
@@ -69,7 +70,8 @@ public final class Programs {
     }
 
     builders.get(builders.size() - 1).redirectOutput(ProcessBuilder.Redirect.appendTo(output));
-    return new Running(ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
+    return new RunningPipeline(
+        ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
   }
 
   /** Returns the first line of the program's output, preferring one with a number. */
@@ -90,11 +92,13 @@ public final class Programs {
   }
 
   /** Running programs. Closing ends them. */
-  public record Running(List<Process> processes, List<String> command, Path output)
+  public record RunningPipeline(List<Process> processes, List<String> command, Path output)
       implements AutoCloseable {
-    /** Waits until all programs have ended successfully. 
- * @throws IOException if a program exits with an error, or the timeout passes
- */
+    /**
+     * Waits until all programs have ended successfully.
+     *
+     * @throws IOException if a program exits with an error, or the timeout passes
+     */
     public void await(Duration timeout) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + timeout.toNanos();
       for (Process process : processes) {
@@ -135,9 +139,11 @@ public final class Programs {
       return used.get().toMillis() / 1e3;
     }
 
-    /** Waits until the output contains this text. 
- * @throws IOException if the first program exits or the timeout passes before that
- */
+    /**
+     * Waits until the output contains this text.
+     *
+     * @throws IOException if the first program exits or the timeout passes before that
+     */
     public void awaitText(String text, Duration timeout) throws IOException, InterruptedException {
       long deadline = System.nanoTime() + timeout.toNanos();
       while (true) {

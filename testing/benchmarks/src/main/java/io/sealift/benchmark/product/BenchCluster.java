@@ -150,7 +150,7 @@ public final class BenchCluster implements AutoCloseable {
    */
   public String importImage(RegionId region, String name, TestImage image) throws IOException {
     JsonNode imported =
-        line(
+        runCommand(
             "image",
             "import",
             "--region",
@@ -167,7 +167,7 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   /** Runs a command in this process, and returns its JSON. */
-  JsonNode line(String... arguments) throws IOException {
+  JsonNode runCommand(String... arguments) throws IOException {
     StringWriter result = new StringWriter();
     StringWriter complaints = new StringWriter();
     CommandLine program =

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A process of {@code sealift image serve}. Closing kills it. */
-record ImageServer(Programs.Running process, Path socket) implements AutoCloseable {
+record ImageServer(Programs.RunningPipeline process, Path socket) implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /**

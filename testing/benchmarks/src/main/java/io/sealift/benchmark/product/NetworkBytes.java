@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.benchmark.image.TestImage;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.TargetJson;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +17,14 @@ import java.util.Locale;
 public record NetworkBytes(long copied, long imported, long exported) {
   /** Copies, imports and exports the newer disk. Leaves no image and no file. */
   public static NetworkBytes of(
-      BenchCluster cluster, TestImage older, TestImage newer, Transfer mode, Path directory)
+      BenchCluster cluster, TestImage older, TestImage newer, TransferMode mode, Path directory)
       throws IOException, InterruptedException {
     String transfer = "--transfer=" + mode.name().toLowerCase(Locale.ROOT);
     String name = UserCommands.newName();
     String first = cluster.importImage(BenchCluster.SOURCE, name, older);
     String firstCopy = copy(cluster, first, "--transfer=plain").imageId().orElseThrow().value();
     JsonNode imported =
-        cluster.line(
+        cluster.runCommand(
             "image",
             "import",
             newer.file().toString(),
@@ -37,7 +37,7 @@ public record NetworkBytes(long copied, long imported, long exported) {
     TargetJson copied = copy(cluster, second, transfer);
     Path file = Files.copy(older.file(), directory.resolve("updated.raw"));
     JsonNode exported =
-        cluster.line("image", "export", second, "-o", file.toString(), "--force", transfer);
+        cluster.runCommand("image", "export", second, "-o", file.toString(), "--force", transfer);
     if (Files.mismatch(file, newer.file()) >= 0) {
       throw new IOException("the exported file differs from the imported one");
     }
@@ -55,7 +55,7 @@ public record NetworkBytes(long copied, long imported, long exported) {
   private static TargetJson copy(BenchCluster cluster, String imageId, String transfer)
       throws IOException, InterruptedException {
     JsonNode ended =
-        cluster.line(
+        cluster.runCommand(
             "image", "copy", imageId, "--to", BenchCluster.TARGET.value(), "--wait", transfer);
     return cluster.client().call(JobApi.GET_JOB.of(ended.path("jobId").asText())).targets().get(0);
   }

@@ -27,7 +27,7 @@ public final class SlowLink implements AutoCloseable {
   /** Clients connect to the near port. Their server must listen on the far port. */
   public record Route(int nearPort, int farPort) {}
 
-  private record Schedule(Outages outages, long startNanos) {
+  private record Schedule(OutageSchedule outages, long startNanos) {
     Duration elapsed() {
       return Duration.ofNanos(System.nanoTime() - startNanos);
     }
@@ -63,7 +63,7 @@ public final class SlowLink implements AutoCloseable {
    * Older connections are silent, and break when the line returns, as behind a router that has
    * restarted. So even an outage that is shorter than all timeouts interrupts a transfer.
    */
-  public void interrupt(Outages outages) {
+  public void interrupt(OutageSchedule outages) {
     schedule = Optional.of(new Schedule(outages, System.nanoTime()));
   }
 

@@ -17,7 +17,7 @@ import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.CopyRequestBuilder;
 import io.sealift.protocol.message.CopyTargetRequest;
 import io.sealift.protocol.message.CopyTargetRequestBuilder;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -90,7 +90,7 @@ public record SourceImage(
 
   /** Starts a copy to the other region, and returns the route of its job. */
   ApiRoute<JobWait, JobJson> startCopy(
-      Optional<Long> maxBytesPerSecond, Optional<Transfer> transfer)
+      Optional<Long> maxBytesPerSecond, Optional<TransferMode> transfer)
       throws IOException, InterruptedException {
     CopyTargetRequest target =
         CopyTargetRequestBuilder.builder().region(BenchCluster.TARGET.value()).build();
@@ -102,7 +102,7 @@ public record SourceImage(
             .imageId(Optional.of(imageId))
             .targets(List.of(target))
             .maxBytesPerSecond(maxBytesPerSecond)
-            .transfer(transfer.map(Transfer::word))
+            .transfer(transfer.map(TransferMode::word))
             .build();
     AcceptedJob accepted = cluster.client().call(JobApi.CREATE_JOB, request);
     if (accepted.targets().get(0).present()) {

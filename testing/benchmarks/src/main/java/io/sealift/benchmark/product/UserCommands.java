@@ -79,7 +79,8 @@ public record UserCommands(BenchCluster cluster, Path directory) {
   public Case upToDateImport(SourceImage source) {
     Case.Work measured =
         () -> {
-          Ended ended = runImport(source.image(), BenchCluster.SOURCE, BenchCluster.IMAGE_NAME);
+          TimedOutput ended =
+              runImport(source.image(), BenchCluster.SOURCE, BenchCluster.IMAGE_NAME);
           if (!ended.result().path("upToDate").asBoolean()) {
             throw new IOException("the same file became a new version");
           }
@@ -99,13 +100,13 @@ public record UserCommands(BenchCluster cluster, Path directory) {
     Path file = directory.resolve("exported." + format);
     Case.Work measured =
         () -> {
-          Ended ended = run("image", "export", image.imageId(), "-o", file.toString());
+          TimedOutput ended = run("image", "export", image.imageId(), "-o", file.toString());
           Files.delete(file);
           return ended.withTraffic("receivedBytes");
         };
     Case.Step inProcess =
         () -> {
-          cluster.line("image", "export", small.imageId(), "-o", file.toString());
+          cluster.runCommand("image", "export", small.imageId(), "-o", file.toString());
           Files.delete(file);
         };
     return command(name, image.dataBytes(), measured).warmUps(WARM_UPS, inProcess);
@@ -121,24 +122,24 @@ public record UserCommands(BenchCluster cluster, Path directory) {
 
   private Sample importAndDelete(TestImage image, String name)
       throws IOException, InterruptedException {
-    Ended ended = runImport(image, BenchCluster.TARGET, name);
+    TimedOutput ended = runImport(image, BenchCluster.TARGET, name);
     cluster.delete(BenchCluster.TARGET, ended.result().path("imageId").asText());
     return ended.withTraffic("sentBytes");
   }
 
-  private Ended runImport(TestImage image, RegionId region, String name)
+  private TimedOutput runImport(TestImage image, RegionId region, String name)
       throws IOException, InterruptedException {
     return run("image", "import", image.file().toString(), "-r", region.value(), "-n", name);
   }
 
   /** The time of a command, and the JSON that it has printed. */
-  private record Ended(Sample time, JsonNode result) {
+  private record TimedOutput(Sample time, JsonNode result) {
     Sample withTraffic(String field) {
       return new Sample(time.seconds(), time.cpuSeconds(), result.required(field).asLong());
     }
   }
 
-  private Ended run(String... arguments) throws IOException, InterruptedException {
+  private TimedOutput run(String... arguments) throws IOException, InterruptedException {
     Path result = directory.resolve("result.json");
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "exec \"$@\" >\"$0\"", result.toString(), launcher()));
@@ -147,6 +148,6 @@ public record UserCommands(BenchCluster cluster, Path directory) {
     Stopwatch watch = Stopwatch.start();
     Programs.run(directory, command, TIMEOUT);
     Sample time = watch.stop();
-    return new Ended(time, StrictJson.mapper().readTree(result.toFile()));
+    return new TimedOutput(time, StrictJson.mapper().readTree(result.toFile()));
   }
 }

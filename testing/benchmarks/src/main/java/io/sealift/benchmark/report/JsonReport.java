@@ -1,10 +1,10 @@
 package io.sealift.benchmark.report;
 
-import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Requirement;
+import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.measure.Sample;
-import io.sealift.benchmark.measure.Series;
+import io.sealift.benchmark.measure.SampleSeries;
 import io.sealift.protocol.message.StrictJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,18 +22,19 @@ public record JsonReport(Machine machine, List<GroupJson> groups) {
       double cpuSeconds,
       List<Sample> samples) {}
 
-  public static void write(Path file, Machine machine, List<Group> groups) throws IOException {
+  public static void write(Path file, Machine machine, List<ResultGroup> groups)
+      throws IOException {
     JsonReport report = new JsonReport(machine, groups.stream().map(JsonReport::of).toList());
     StrictJson.mapper().writerWithDefaultPrettyPrinter().writeValue(file.toFile(), report);
   }
 
-  private static GroupJson of(Group group) {
+  private static GroupJson of(ResultGroup group) {
     List<Object> cases = group.outcomes().stream().map(JsonReport::of).toList();
     return new GroupJson(group.title(), cases, group.judgements());
   }
 
   private static Object of(Outcome outcome) {
-    return outcome instanceof Series runs
+    return outcome instanceof SampleSeries runs
         ? new SeriesJson(
             runs.name(),
             runs.bytes(),

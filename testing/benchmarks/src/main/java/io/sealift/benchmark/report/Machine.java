@@ -1,7 +1,7 @@
 package io.sealift.benchmark.report;
 
-import io.sealift.agent.envelope.SealSelfTest;
-import io.sealift.benchmark.peer.Peer;
+import io.sealift.agent.envelope.CipherSelfTest;
+import io.sealift.benchmark.peer.BaselineCopyTool;
 import io.sealift.benchmark.peer.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ public record Machine(
     Map<String, String> versions) {
   public static Machine here() {
     Map<String, String> versions = new LinkedHashMap<>();
-    for (Peer peer : Peer.values()) {
+    for (BaselineCopyTool peer : BaselineCopyTool.values()) {
       if (peer.missing().isEmpty()) {
         versions.put(peer.label(), peer.version());
       }
@@ -46,7 +46,7 @@ public record Machine(
         System.getProperty("os.name") + " " + System.getProperty("os.version"),
         field("/proc/sys/net/ipv4/tcp_congestion_control", ""),
         Runtime.version().toString(),
-        SealSelfTest.run().engineName(),
+        CipherSelfTest.run().engineName(),
         versions);
   }
 

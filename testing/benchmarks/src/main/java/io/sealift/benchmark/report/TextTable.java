@@ -1,9 +1,9 @@
 package io.sealift.benchmark.report;
 
-import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Outcome;
 import io.sealift.benchmark.measure.Requirement;
-import io.sealift.benchmark.measure.Series;
+import io.sealift.benchmark.measure.ResultGroup;
+import io.sealift.benchmark.measure.SampleSeries;
 import java.math.BigDecimal;
 import java.util.Locale;
 
@@ -15,10 +15,10 @@ public final class TextTable {
   private TextTable() {}
 
   /** Returns the cases of the group, and then the required ratios. */
-  public static String of(Group group) {
+  public static String of(ResultGroup group) {
     StringBuilder text = new StringBuilder();
     text.append(group.title()).append('\n');
-    if (group.outcomes().stream().anyMatch(Series.class::isInstance)) {
+    if (group.outcomes().stream().anyMatch(SampleSeries.class::isInstance)) {
       text.append(
           line(
               "%-34s %9s %9s %21s %7s %9s %7s",
@@ -37,7 +37,7 @@ public final class TextTable {
   }
 
   private static String row(Outcome outcome) {
-    if (outcome instanceof Series series) {
+    if (outcome instanceof SampleSeries series) {
       return row(series);
     }
     return outcome instanceof Outcome.Value value
@@ -58,7 +58,7 @@ public final class TextTable {
       return (limit.isMost() ? "at most " : "at least ")
           + BigDecimal.valueOf(limit.limit()).stripTrailingZeros().toPlainString();
     }
-    Requirement.Sent sent = (Requirement.Sent) judgement.requirement();
+    Requirement.TrafficLimit sent = (Requirement.TrafficLimit) judgement.requirement();
     return String.format(
         Locale.ROOT,
         "%6.2f %% %-24s at most %.2f %%",
@@ -67,7 +67,7 @@ public final class TextTable {
         PERCENT * sent.most());
   }
 
-  private static String row(Series series) {
+  private static String row(SampleSeries series) {
     // Rates are shown only for a large image, because fixed costs dominate a small one.
     boolean hasRate = series.bytes() > SMALL_BYTES;
     return line(

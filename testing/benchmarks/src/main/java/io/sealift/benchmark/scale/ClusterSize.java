@@ -59,7 +59,10 @@ public record ClusterSize(int images) {
         .formatted(mebibytes, mebibytes);
   }
 
-  /** Whether the cluster is large enough for the goals to apply. In a smaller one, the fixed costs and Java's compiler would decide the results. */
+  /**
+   * Whether the cluster is large enough for the goals to apply. In a smaller one, the fixed costs
+   * and Java's compiler would decide the results.
+   */
   boolean hasGoals() {
     return images >= FULL.images / 10;
   }

@@ -5,9 +5,9 @@ import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyTask;
 import io.sealift.coordinator.state.Image;
-import io.sealift.net.kafka.AdminAnswers;
+import io.sealift.net.kafka.AdminFutures;
 import io.sealift.net.kafka.KafkaSettings;
-import io.sealift.net.kafka.LoneConsumer;
+import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.Topics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +75,7 @@ final class JournalTemplate {
   /** Reads the current records of all images and their jobs. */
   static JournalTemplate read(KafkaSettings kafka) {
     Map<String, ConsumerRecord<String, byte[]>> last = new LinkedHashMap<>();
-    try (LoneConsumer consumer = new LoneConsumer(kafka.consumer())) {
+    try (StandaloneConsumer consumer = new StandaloneConsumer(kafka.consumer())) {
       consumer.assign(List.of(JOURNAL));
       consumer.seekToBeginning(List.of(JOURNAL));
       long end = consumer.endOffsets(List.of(JOURNAL)).getOrDefault(JOURNAL, 0L);
@@ -104,11 +104,12 @@ final class JournalTemplate {
     Map<String, Object> properties = kafka.producer();
     properties.put(ProducerConfig.LINGER_MS_CONFIG, 20);
     properties.put(ProducerConfig.BATCH_SIZE_CONFIG, 1 << 20);
-    List<Text> keys = records.stream().map(record -> new Text(record.key())).toList();
-    List<Text> values =
+    List<TextTemplate> keys =
+        records.stream().map(record -> new TextTemplate(record.key())).toList();
+    List<TextTemplate> values =
         records.stream()
             .map(record -> new String(record.value(), StandardCharsets.UTF_8))
-            .map(json -> new Text(json.replace(BenchCluster.IMAGE_NAME, VARIABLE_NAME)))
+            .map(json -> new TextTemplate(json.replace(BenchCluster.IMAGE_NAME, VARIABLE_NAME)))
             .toList();
     AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
     int copies = images / images();
@@ -142,7 +143,7 @@ final class JournalTemplate {
         new ConfigEntry(
             TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, Long.toString(Duration.ofDays(1).toMillis()));
     try (Admin admin = Admin.create(kafka.admin())) {
-      AdminAnswers.value(
+      AdminFutures.await(
           admin
               .incrementalAlterConfigs(
                   Map.of(
@@ -153,13 +154,13 @@ final class JournalTemplate {
   }
 
   /** A text with ids and times that can be replaced. */
-  private static final class Text {
+  private static final class TextTemplate {
     private final List<String> fixed = new ArrayList<>();
 
     /** The time after each fixed part; empty where an id starts instead. */
     private final List<Optional<Instant>> variable = new ArrayList<>();
 
-    Text(String text) {
+    TextTemplate(String text) {
       Matcher matcher = VARIABLE.matcher(text);
       int end = 0;
       while (matcher.find()) {

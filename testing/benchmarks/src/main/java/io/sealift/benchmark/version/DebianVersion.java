@@ -52,14 +52,15 @@ public enum DebianVersion {
    *
    * @param packages how many of its packages have a newer version on {@link #OLDER}
    */
-  public record Outdated(TestImage disk, int packages) {}
+  public record OutdatedDisk(TestImage disk, int packages) {}
 
   /** Creates {@link #OLDER} without the updates since Debian's last point release. */
-  public static Outdated createOutdated(Path directory) throws IOException, InterruptedException {
+  public static OutdatedDisk createOutdated(Path directory)
+      throws IOException, InterruptedException {
     Programs.script(
         DebianVersion.class, "create-disks.sh", directory, List.of("outdated"), TIMEOUT);
     Path file = directory.resolve("outdated.raw");
-    return new Outdated(
+    return new OutdatedDisk(
         new TestImage("Debian", file, Files.size(file)),
         Files.readAllLines(directory.resolve("updated")).size());
   }

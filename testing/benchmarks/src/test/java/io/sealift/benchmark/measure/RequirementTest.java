@@ -11,7 +11,7 @@ class RequirementTest {
   private static final Requirement TWICE = new Requirement.Speed("ours", "theirs", 2);
 
   private static Outcome measured(String name, double... seconds) {
-    return new Series(
+    return new SampleSeries(
         name, 1 << 20, Arrays.stream(seconds).mapToObj(each -> new Sample(each, 1)).toList());
   }
 
@@ -33,7 +33,7 @@ class RequirementTest {
   void whatWasNotMeasuredIsNotJudged() {
     List<Outcome> outcomes =
         List.of(measured("ours", 1), new Outcome.NotMeasured("theirs", "not installed"));
-    Group group = new Group("group", outcomes, List.of(TWICE));
+    ResultGroup group = new ResultGroup("group", outcomes, List.of(TWICE));
     assertThat(group.judgements()).isEmpty();
     assertThat(group.isMet()).isTrue();
   }
@@ -42,10 +42,12 @@ class RequirementTest {
   void theMedianOfTheSentBytesMustNotExceedTheShare() {
     List<Sample> samples =
         List.of(new Sample(1, 1, 90), new Sample(1, 1, 10), new Sample(1, 1, 20));
-    List<Outcome> outcomes = List.of(new Series("ours", 200, samples));
+    List<Outcome> outcomes = List.of(new SampleSeries("ours", 200, samples));
 
-    assertThat(new Requirement.Sent("ours", 0.1).judge(outcomes).orElseThrow().met()).isTrue();
-    assertThat(new Requirement.Sent("ours", 0.09).judge(outcomes).orElseThrow().met()).isFalse();
+    assertThat(new Requirement.TrafficLimit("ours", 0.1).judge(outcomes).orElseThrow().met())
+        .isTrue();
+    assertThat(new Requirement.TrafficLimit("ours", 0.09).judge(outcomes).orElseThrow().met())
+        .isFalse();
   }
 
   @Test

@@ -26,7 +26,7 @@ class SlowLinkTest {
     "270, 2, 50"
   })
   void anOutageFollowsEachTimeOfWork(long elapsed, long started, long left) {
-    Outages outages = new Outages(Duration.ofSeconds(100), Duration.ofSeconds(60));
+    OutageSchedule outages = new OutageSchedule(Duration.ofSeconds(100), Duration.ofSeconds(60));
 
     assertThat(outages.startedAfter(Duration.ofSeconds(elapsed))).isEqualTo(started);
     assertThat(outages.leftAfter(Duration.ofSeconds(elapsed))).isEqualTo(Duration.ofSeconds(left));
@@ -53,7 +53,7 @@ class SlowLinkTest {
   void anOutageClosesNewConnections() throws IOException {
     try (SlowLink link = new SlowLink(1 << 20, Duration.ofMillis(2))) {
       SlowLink.Route route = link.newRoute();
-      link.interrupt(new Outages(Duration.ZERO, Duration.ofDays(1)));
+      link.interrupt(new OutageSchedule(Duration.ZERO, Duration.ofDays(1)));
       try (ServerSocket far = new ServerSocket(route.farPort(), 0, HOST);
           Socket client = connect(route)) {
         assertThat(far.isBound()).isTrue();
@@ -69,7 +69,7 @@ class SlowLinkTest {
       try (ServerSocket far = new ServerSocket(route.farPort(), 0, HOST);
           Socket client = connect(route);
           Socket server = far.accept()) {
-        link.interrupt(new Outages(Duration.ZERO, Duration.ofMillis(1)));
+        link.interrupt(new OutageSchedule(Duration.ZERO, Duration.ofMillis(1)));
         server.getOutputStream().write(1);
 
         assertThat(client.getInputStream().read()).isEqualTo(-1);

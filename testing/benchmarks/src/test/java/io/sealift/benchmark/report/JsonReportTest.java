@@ -3,10 +3,10 @@ package io.sealift.benchmark.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.benchmark.measure.Group;
 import io.sealift.benchmark.measure.Requirement;
+import io.sealift.benchmark.measure.ResultGroup;
 import io.sealift.benchmark.measure.Sample;
-import io.sealift.benchmark.measure.Series;
+import io.sealift.benchmark.measure.SampleSeries;
 import io.sealift.protocol.message.StrictJson;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 class JsonReportTest {
   @Test
   void theReportHasEachRunAndEachVerdict(@TempDir Path directory) throws Exception {
-    Group group =
-        new Group(
+    ResultGroup group =
+        new ResultGroup(
             "copies",
-            List.of(new Series("copy", 100, List.of(new Sample(2, 3, 50)))),
-            List.of(new Requirement.Sent("copy", 0.4)));
+            List.of(new SampleSeries("copy", 100, List.of(new Sample(2, 3, 50)))),
+            List.of(new Requirement.TrafficLimit("copy", 0.4)));
     Machine machine = new Machine("EPYC", 2, "24 GiB", "Linux", "bbr", "17", "native", Map.of());
     Path file = directory.resolve("results.json");
 

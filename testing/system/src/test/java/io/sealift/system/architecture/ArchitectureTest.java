@@ -93,7 +93,7 @@ class ArchitectureTest {
             "Entities.entities",
             "ClusterState.all",
             "ClusterState.entities",
-            "WorkIndex.openTargets");
+            "OpenWorkIndex.openTargets");
     assertThat(
             ALL.stream()
                 .filter(
@@ -108,14 +108,14 @@ class ArchitectureTest {
                     call ->
                         call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
-            "AccessKeyLegacy.versions", // One account's versions, when its key is changed.
+            "AccessKeyResources.versions", // One account's versions, when its key is changed.
             "AccountRules.isAdministeredWith", // Accounts, until it finds an administrator.
             "EngineTime.after", // Tasks, once at a takeover.
-            "JoinedKeys.accounts", // Accounts, when a region is replaced or removed.
+            "JoinedMachineKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectives.all", // Keys, once at a takeover.
             "KeyDirectives.changed", // Regions, at each step of a restore.
-            "LostState.suspend", // Everything, once for each loss.
-            "Numbering.hasReadAll", // Regions, for a new version after a restore.
+            "JournalLossDetector.suspend", // Everything, once for each loss.
+            "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.
             "RegionDecider.matching", // Tasks and others, when a region is removed.
             "StoreDecider.accept"); // Regions, once for each new one.
   }
@@ -353,7 +353,7 @@ class ArchitectureTest {
                 "io.sealift.agent.site..")
             .and()
             // Spare files are on the agent's own disk, with each kind of store.
-            .doNotHaveSimpleName("SpareFiles")
+            .doNotHaveSimpleName("TransferCache")
             .should()
             .callMethod(Path.class, "resolve", String.class)
             .orShould()
@@ -384,7 +384,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer|io\\.sealift\\.runtime\\.schedule\\.(Retries|Schedule)"));
+                "java\\.util\\.(Random|random\\..*|concurrent\\..*)|java\\.security\\.SecureRandom|java\\.lang\\.Thread|java\\.util\\.Timer|io\\.sealift\\.runtime\\.schedule\\.(RetryLoop|BackgroundScheduler)"));
   }
 
   @Test
@@ -484,7 +484,7 @@ class ArchitectureTest {
             .doNotHaveSimpleName("BillOfMaterials")
             .and()
             // The last two write the options of qemu-img, and read nothing.
-            .haveNameNotMatching(".*\\.(ApiJson|ClientCodec|Originals|QemuImg|VmDiskWriter)")
+            .haveNameNotMatching(".*\\.(ApiJson|ClientCodec|SourceJsonTrees|QemuImg|VmDiskWriter)")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(JsonNode.class));

@@ -76,13 +76,13 @@ class ConstantTimeTest {
             codeThat(ConstantTimeTest::takesConstantTime)
                 .map(unit -> unit.getOwner().getSimpleName() + "." + unit.getName()))
         .containsExactlyInAnyOrder(
-            "AccessKeyMint.hasSecret",
+            "AccessKeyFactory.hasSecret",
             "Acs3Signature.matches",
             "BearerToken.isSignedWith",
             "SignInLink.isSignedWith",
             "BlockHashes.equalIn",
             "BlockHashes.isSameAs",
-            "Challenges.isValid",
+            "ChallengeIssuer.isValid",
             "CheckedBlock.tryLoad",
             "DiskHashes.changedSince",
             "DiskHashes.contains",
@@ -93,7 +93,7 @@ class ConstantTimeTest {
             "SegmentOpener.table",
             "SessionToken.hasPageSecret",
             "SessionToken.isSignedWith",
-            "SurveyReply.answers",
+            "FingerprintReply.answers",
             "UnverifiedManifest.verify");
   }
 

@@ -16,17 +16,17 @@ class PrivilegeRulesTest {
   /** The classes of commands that open paths themselves, after the reason why root may do that. */
   private static final String CHECKED =
       """
-      from OpenedFile: Checksum DiskFile DiskSource ImageInspector JoinedParts ServedInput VmLock
-      from PathConverter: ExportOutput NewDisks OutputDevice PartialDisk ReplacedFile SocketFile
-      from PathConverter: DemoCommand DemoImage DemoStory TrialAccess VmDiskFile
-      after RootPaths: ClusterFinder ClusterSignal JoinedLogin KafkaOptions SavedSites
-      after RootPaths: Download DownloadDirectory NativeCodeCheck PartialFile
-      in the checked cache: FollowCache Hook ImageFollow Incus Registry TarFile
-      in a checked site, or as its user: BrokerStorage FreePort JournalPart KnownAddresses
-      in a checked site, or as its user: MachineLayout Role SavedFiles SettingsFile
-      new temporary files: PrivateNbdServer QemuImg StoreChange StoredBackups Workspace
-      in /etc, /proc or /sys: BlockDevice DoctorCommand FollowTimers HostName Outage OwnRegion
-      in /etc, /proc or /sys: ProxmoxFiles SystemServices
+      from SymlinkSafeFile: Checksum DiskFile DiskSource ImageInspector ConcatenatedInputStream NbdInputServer QemuImageLock
+      from PathConverter: ExportOutput StagedDisks OutputDevice PartialExportFile FileReplacement SocketFile
+      from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
+      after RootPathChecks: ClusterFinder ClusterStatusLock SiteLoginStore KafkaOptions SavedSites
+      after RootPathChecks: Download DownloadDirectory NativeCodeCheck PartialDownload
+      in the checked cache: FollowCache HookPlatform ImageFollow IncusPlatform OciRegistryPlatform TarFile
+      in a checked site, or as its user: BrokerStorage FreePort JournalRestorer KnownClientAddresses
+      in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
+      new temporary files: PrivateNbdServer QemuImg StoreSettingsChange StoredBackups ImportWorkspace
+      in /etc, /proc or /sys: BlockDevice DoctorCommand FollowTimers HostName OutageTracker LocalRegionFinder
+      in /etc, /proc or /sys: ProxmoxFiles SystemdServices
       in the build or installation: BillOfMaterials ClassTraining ManPages
       """;
 
@@ -62,15 +62,15 @@ class PrivilegeRulesTest {
   void ownersAndModesChangeOnlyAtCheckedPaths() {
     assertThat(
             usersOf(
-                "Files?.set(Owner|Attribute|PosixFilePermissions|\\w+able)|\\w+AttributeView.set(Owner|Group|Permissions|Acl)"))
+                "Files?.set(Owner|Attribute|PosixFilePermissions|\\w+able)|\\w+AttributeView.set(Owner|ResultGroup|Permissions|Acl)"))
         .containsOnly(
             "ServiceUser",
-            "AtomicFile", // This one and the next two ask RootPaths first.
+            "AtomicFile", // This one and the next two ask RootPathChecks first.
             "Directories",
             "NativeCodeCheck",
-            "ReplacedFile", // This one and the next have their paths from PathConverter.
+            "FileReplacement", // This one and the next have their paths from PathConverter.
             "SocketFile",
-            "NewLogin"); // Standard output, which is open already.
+            "LoginPrinter"); // Standard output, which is open already.
   }
 
   /** The set-up acts as the user of the services, except in these classes. */
@@ -84,13 +84,13 @@ class PrivilegeRulesTest {
             "ServerInit",
             "MachineLayout", // Settings, and directories below those of root.
             "PasswordCommand", // The credentials of systemd.
-            "RestoreRun", // This one and the next: the backups that the user has named.
+            "RestoreContext", // This one and the next: the backups that the user has named.
             "SealedBackup",
-            "SystemServices", // This one and the next: systemd.
+            "SystemdServices", // This one and the next: systemd.
             "SystemTools");
   }
 
-  /** All others use AtomicFile, Directories and OpenedFile, which ask RootPaths. */
+  /** All others use AtomicFile, Directories and SymlinkSafeFile, which ask RootPathChecks. */
   @Test
   void commandsOpenOnlyCheckedPathsThemselves() {
     assertThat(

@@ -139,7 +139,7 @@ final class HostileSite implements AutoCloseable {
     try (SegmentBody body =
         blocks.pull(
             source,
-            new BlockClient.Pull(
+            new BlockClient.RangeRequest(
                 BlockPath.of(BlockPath.Kind.SEGMENTS, disk().snapshotId(), task.segment()),
                 List.of(new ByteRange(0, 16)),
                 task.pullTicket()),

@@ -12,14 +12,14 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.JoinToken;
 import io.sealift.security.authority.RoleCertificate;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.CertificateFiles;
-import io.sealift.security.tls.ShownCertificate;
+import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
@@ -67,7 +67,7 @@ class JoinAttackIT {
   private final ClusterClient client;
   private final Path disk;
   private final Map<String, Set<Instant>> expiries = new ConcurrentHashMap<>();
-  private final Schedule watch = new Schedule("expiries");
+  private final BackgroundScheduler watch = new BackgroundScheduler("expiries");
   private String used = "";
   private String image = "";
 
@@ -206,7 +206,7 @@ class JoinAttackIT {
     HttpsServer impostor =
         HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     impostor.setHttpsConfigurator(
-        new HttpsConfigurator(ShownCertificate.trustingAll(Optional.of(shown))));
+        new HttpsConfigurator(ServerCertificateProbe.trustingAll(Optional.of(shown))));
     impostor.createContext(
         "/",
         exchange -> {

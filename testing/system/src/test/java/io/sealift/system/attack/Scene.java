@@ -251,7 +251,7 @@ final class Scene {
     try {
       step.run();
     } catch (RestFailure e) {
-      if (!e.refused()) {
+      if (!e.isClientError()) {
         throw e;
       }
     }

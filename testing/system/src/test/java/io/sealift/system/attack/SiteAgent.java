@@ -6,7 +6,7 @@ import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostProof;
-import io.sealift.security.tls.CertificateTrust;
+import io.sealift.security.tls.LeafCertificateTrust;
 import java.io.IOException;
 import java.net.URI;
 
@@ -22,7 +22,7 @@ record SiteAgent(RegionId region, Server server, String challenge) {
     Server server =
         new Server(
             URI.create("https://" + site.agents().get(0).endpoint()),
-            CertificateTrust.context(anyCertificate -> {}).getSocketFactory());
+            LeafCertificateTrust.context(anyCertificate -> {}).getSocketFactory());
     JsonNode greeting = Call.plain(server, "GET", HostApi.GREET.path(), "").send().json();
     return new SiteAgent(site.region(), server, greeting.required("challenge").asText());
   }

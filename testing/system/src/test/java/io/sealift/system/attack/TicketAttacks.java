@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.digest.DiskDigest;
@@ -148,7 +148,7 @@ record TicketAttacks(Scene scene) {
   Offer upload(User user, long blocks) throws IOException {
     SnapshotGeometry geometry = SnapshotGeometry.ofSize(blocks * BLOCK_BYTES);
     BlockHashes first =
-        new BlockHashes(new Blocks(geometry, 0, BitSet.valueOf(new long[] {1})), HASH);
+        new BlockHashes(new BlockSet(geometry, 0, BitSet.valueOf(new long[] {1})), HASH);
     DiskDigest digest = new DiskHashes(geometry, List.of(DiskHashes.Segment.of(first))).digest();
     String body =
         """

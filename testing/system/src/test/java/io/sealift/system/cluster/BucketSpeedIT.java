@@ -5,7 +5,7 @@ import static io.sealift.system.harness.JvmCluster.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.testing.S3Server;
-import io.sealift.app.trial.AllAtOnce;
+import io.sealift.app.trial.ParallelTasks;
 import io.sealift.system.harness.JvmCluster;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -100,6 +100,6 @@ class BucketSpeedIT {
                     s3.getObject(get -> get.bucket(S3Server.BUCKET).key(key)), next.size()));
           }
         };
-    AllAtOnce.run(Collections.nCopies(THREADS, worker));
+    ParallelTasks.run(Collections.nCopies(THREADS, worker));
   }
 }

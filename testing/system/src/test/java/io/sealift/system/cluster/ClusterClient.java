@@ -9,14 +9,14 @@ import io.sealift.client.ApiJson;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
-import io.sealift.client.report.Notes;
-import io.sealift.client.site.Sites;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.Open;
+import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SitesJson;
@@ -328,7 +328,7 @@ public final class ClusterClient {
   /** Returns a new passphrase for a VM's disk, with its wrapped form. It has the image's key. */
   DiskPassphrase diskKey(String imageId) throws IOException, InterruptedException {
     ImageJson image = rest.call(ImageApi.GET_IMAGE.of(new ImageId(imageId)));
-    String key = image.keyId().map(Open::text).orElse("service");
+    String key = image.keyId().map(OpenEnum::text).orElse("service");
     return sites()
         .call(
             image.region().value(),
@@ -342,8 +342,8 @@ public final class ClusterClient {
         .isEqualTo(diskKey.passphrase());
   }
 
-  private Sites sites() {
-    return new Sites(rest, Map.of(), Notes.to(note -> {}));
+  private SiteRequestRouter sites() {
+    return new SiteRequestRouter(rest, Map.of(), UserMessages.to(note -> {}));
   }
 
   /** Waits until the running agents have applied all changes, as commands do after a change. */

@@ -77,7 +77,10 @@ enum Forgery {
     SealedField hashes =
         this == ALL_HASHES
             ? SealedField.of(
-                new DiskHashes(genuine.geometry(), forged), key, genuine.snapshotId(), Salts.draw())
+                new DiskHashes(genuine.geometry(), forged),
+                key,
+                genuine.snapshotId(),
+                Salts.generate())
             : genuine.hashes();
     Manifest manifest =
         new Manifest(
@@ -106,7 +109,7 @@ enum Forgery {
     }
     BlockHashes table =
         this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
-    try (SegmentSealer sealer = new SegmentSealer(key, context, table, Salts.draw());
+    try (SegmentSealer sealer = new SegmentSealer(key, context, table, Salts.generate());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       blocks.forEach(
@@ -115,7 +118,7 @@ enum Forgery {
             sealer.seal(block, plain, plain.length, sealed);
             frames.writeBytes(sealed);
           });
-      SegmentSealer.Ends ends = sealer.finish(receipt.attempt());
+      SegmentSealer.HeadAndPadding ends = sealer.finish(receipt.attempt());
       output.write(ends.head());
       frames.writeTo(output);
       output.write(ends.padding());

@@ -118,8 +118,8 @@ final class HostileAgent {
               genuine.context(),
               keys.wrap(KeyReference.DEFAULT, new AccountId("administrator"), context, key),
               genuine.segments(),
-              SealedField.of(genuine.openHashes(key), key, id, Salts.draw()),
-              SealedField.of(new CatalogText(entry), key, id, Salts.draw()));
+              SealedField.of(genuine.openHashes(key), key, id, Salts.generate()),
+              SealedField.of(new CatalogText(entry), key, id, Salts.generate()));
       Files.write(directory.resolve("manifest.json"), ManifestCodec.encode(manifest, key));
     }
     Files.move(directory, cluster.files(region, id.value()).directory());
@@ -163,10 +163,10 @@ final class HostileAgent {
     }
 
     @Override
-    public void hint(ReportMessage message) {
+    public void sendBestEffort(ReportMessage message) {
       if (!(message instanceof ReportMessage.DamageSuspected damage
           && forged.contains(damage.snapshotId()))) {
-        real.hint(message);
+        real.sendBestEffort(message);
       }
     }
 

@@ -16,7 +16,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
-import io.sealift.protocol.view.ViewMessage.SharedText;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.file.Directories;
@@ -214,10 +214,10 @@ class HostileOfficeIT {
     Map<Integer, String> ids = new TreeMap<>();
     List<ViewMessage> view = new ArrayList<>();
     for (ViewPage page : pages) {
-      List<SharedText> images =
+      List<ImageWithReaders> images =
           page.images().stream()
               .filter(old -> old.image().text().contains(forged.at("/image/imageId").asText()))
-              .map(old -> new SharedText(old.readers(), signed))
+              .map(old -> new ImageWithReaders(old.readers(), signed))
               .toList();
       ids.put(page.number(), mark + "-" + page.number());
       view.add(

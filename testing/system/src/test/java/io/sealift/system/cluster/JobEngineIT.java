@@ -31,7 +31,7 @@ import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.ReportMessage;
-import io.sealift.protocol.message.TaskHead;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.runtime.telemetry.Traces;
 import io.sealift.system.kafka.TopicDamage;
 import java.io.IOException;
@@ -240,13 +240,13 @@ class JobEngineIT {
         }
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
-            .until(() -> engine.engine().standstill().isPresent());
+            .until(() -> engine.engine().stallReason().isPresent());
 
         signer.complete(TestEngine.ACCOUNT);
 
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
-            .until(() -> engine.engine().standstill().isEmpty());
+            .until(() -> engine.engine().stallReason().isEmpty());
       } finally {
         signer.complete(TestEngine.ACCOUNT);
       }
@@ -352,9 +352,9 @@ class JobEngineIT {
   private void reportKey(KafkaSettings kafka, CopyJobId operation) {
     AgentId agent = new AgentId("west-1");
     try (KafkaReporter reporter = new KafkaReporter(kafka, ADDED)) {
-      reporter.hint(
+      reporter.sendBestEffort(
           new ReportMessage.KeyChanged(
-              new TaskHead(new TaskId("t-1"), 1, operation, ADDED),
+              new TaskHeader(new TaskId("t-1"), 1, operation, ADDED),
               new AttemptId("a-1"),
               agent,
               new KeyDescription(

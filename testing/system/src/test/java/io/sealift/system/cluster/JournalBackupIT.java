@@ -10,7 +10,7 @@ import io.sealift.coordinator.account.CoordinatorFiles;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.backup.HeadOfficeBackup;
 import io.sealift.coordinator.backup.JournalTopic;
-import io.sealift.coordinator.backup.RecoveryFile;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
@@ -162,7 +162,7 @@ class JournalBackupIT {
 
   private void aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(
       JvmCluster cluster, CoordinatorFiles files, SavedBackup older) throws IOException {
-    RecoveryFile before = RecoveryFile.read(files).orElseThrow();
+    PublicRecoveryKeyFile before = PublicRecoveryKeyFile.read(files).orElseThrow();
     JsonNode printed =
         administrator(cluster).here("backup", "new-key", "--recovery-key", older.key().toString());
     SavedBackup newer =
@@ -174,7 +174,7 @@ class JournalBackupIT {
 
     for (SavedBackup backup : List.of(newer, older)) {
       assertThat(restore(backup).exitCode()).isZero();
-      assertThat(RecoveryFile.read(files).orElseThrow().keys().current().fingerprint())
+      assertThat(PublicRecoveryKeyFile.read(files).orElseThrow().keys().current().fingerprint())
           .isEqualTo(printed.path("fingerprint").asText());
     }
   }

@@ -9,14 +9,14 @@ import io.sealift.coordinator.engine.AppendRefusedException;
 import io.sealift.coordinator.engine.JobJournal;
 import io.sealift.coordinator.engine.JobJournalContract;
 import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.engine.JournalLostException;
-import io.sealift.coordinator.engine.JournalMark;
 import io.sealift.coordinator.engine.KafkaJobJournal;
 import io.sealift.coordinator.engine.Outbox;
 import io.sealift.coordinator.engine.UnusableJournalException;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Entity;
-import io.sealift.coordinator.state.Garbage;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -52,7 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("gate")
 class KafkaJobJournalIT extends JobJournalContract {
   private static final List<RegionId> REGIONS = List.of(new RegionId("east"));
-  private static final Garbage GARBAGE = new Garbage(REGIONS.get(0), new SnapshotId("s-1"), false);
+  private static final PendingSnapshotDeletion GARBAGE =
+      new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-1"), false);
   private static final Map<String, Optional<Entity>> SOMETHING =
       Map.of(GARBAGE.key(), Optional.of(GARBAGE));
 
@@ -94,7 +95,7 @@ class KafkaJobJournalIT extends JobJournalContract {
         new KafkaJobJournal(kafka, follower, mark(), Clock.systemUTC());
 
     @Override
-    public Claimed claim(String coordinatorId) throws JournalLostException {
+    public ClaimResult claim(String coordinatorId) throws JournalLostException {
       return journal.claim(coordinatorId);
     }
 
@@ -124,7 +125,7 @@ class KafkaJobJournalIT extends JobJournalContract {
       int before = standby.read.size();
       owner.append(SOMETHING, Outbox.EMPTY);
 
-      JobJournal.Claimed claimed = standby.claim("coordinator-2");
+      JobJournal.ClaimResult claimed = standby.claim("coordinator-2");
 
       assertThat(claimed.state().entities()).containsKeys(GARBAGE.key()).hasSize(many.size() + 2);
       // Another record, the two of the claim, and the one that tells the reader where to stop.
@@ -159,15 +160,16 @@ class KafkaJobJournalIT extends JobJournalContract {
   private static Map<String, Optional<Entity>> garbage(int count) {
     Map<String, Optional<Entity>> many = new HashMap<>();
     for (int i = 0; i < count; i++) {
-      Garbage garbage = new Garbage(REGIONS.get(0), new SnapshotId("s-many" + i), false);
+      PendingSnapshotDeletion garbage =
+          new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-many" + i), false);
       many.put(garbage.key(), Optional.of(garbage));
     }
     return many;
   }
 
-  private JournalMark mark() {
+  private JournalHighWaterMark mark() {
     try {
-      return JournalMark.open(directory.resolve("mark"));
+      return JournalHighWaterMark.open(directory.resolve("mark"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -176,7 +178,7 @@ class KafkaJobJournalIT extends JobJournalContract {
   @Test
   void aJournalThatWasMadeAnewIsNotGoneOnWith() throws Exception {
     try (JobJournal owner = open()) {
-      mark().saw(owner.claim("coordinator-1").generation());
+      mark().recordGeneration(owner.claim("coordinator-1").generation());
       new TopicChanges(kafka, REGIONS).makeAnew(Topics.JOURNAL);
 
       assertThatThrownBy(() -> owner.append(SOMETHING, Outbox.EMPTY))
@@ -193,7 +195,8 @@ class KafkaJobJournalIT extends JobJournalContract {
 
   @Test
   void whatKafkaDoesNotTakeIsRefusedAndTheOwnerGoesOn() throws Exception {
-    Garbage other = new Garbage(REGIONS.get(0), new SnapshotId("s-2"), false);
+    PendingSnapshotDeletion other =
+        new PendingSnapshotDeletion(REGIONS.get(0), new SnapshotId("s-2"), false);
     Map<String, Optional<Entity>> more = Map.of(other.key(), Optional.of(other));
     new TopicChanges(kafka, REGIONS).limitRecords(Topics.DEAD_LETTERS, 1_000);
     try (JobJournal owner = open()) {

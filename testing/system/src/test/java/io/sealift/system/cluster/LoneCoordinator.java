@@ -2,7 +2,7 @@ package io.sealift.system.cluster;
 
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
@@ -35,7 +35,7 @@ final class LoneCoordinator {
         ByteSize.parse("256MiB"),
         Duration.ofDays(30),
         CatalogPolicy.DEFAULTS,
-        OldSignature.ACCEPTED,
+        LegacySignaturePolicy.ACCEPTED,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -1,6 +1,6 @@
 package io.sealift.system.cluster;
 
-import io.sealift.app.broker.CertificateSecurity;
+import io.sealift.app.broker.BrokerTlsSettings;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Principals;
@@ -39,12 +39,12 @@ final class SecuredKafka implements TestKafka {
     initCertificates();
     Path broker = certificates.resolve(Principals.broker(1));
     this.kafka =
-        EmbeddedKafka.reachable(
+        EmbeddedKafka.startSecured(
             Files.createDirectories(directory.resolve("kafka")),
             "127.0.0.1",
             0,
             Optional.empty(),
-            new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
+            new BrokerTlsSettings(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     initKafka();
   }
 

@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.audit.CoordinatorAudit;
 import io.sealift.coordinator.decision.JobDecider;
 import io.sealift.coordinator.decision.TestPolicies;
-import io.sealift.coordinator.engine.EffectMessages;
 import io.sealift.coordinator.engine.JobEngine;
 import io.sealift.coordinator.engine.JournalFollower;
-import io.sealift.coordinator.engine.JournalMark;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
+import io.sealift.coordinator.engine.OutboxMessageFactory;
 import io.sealift.coordinator.engine.RequestAuthenticator;
-import io.sealift.coordinator.engine.UserEvents;
+import io.sealift.coordinator.engine.UserEventRouter;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
 import io.sealift.coordinator.state.Account;
@@ -40,8 +40,8 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
   static final AccountId ACCOUNT = new AccountId("admin");
   private static final Account.StoredAccessKey ACCESS_KEY =
       new Account.StoredAccessKey("ak-admin", "sealed", true);
-  private static final EffectMessages.Administrator ADMINISTRATOR =
-      new EffectMessages.Administrator() {
+  private static final OutboxMessageFactory.Administrator ADMINISTRATOR =
+      new OutboxMessageFactory.Administrator() {
         @Override
         public AccountId accountId() {
           return ACCOUNT;
@@ -96,8 +96,8 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
             new JobEngine.Member(id, Duration.ofSeconds(6)),
             deciders,
             authenticator,
-            new EffectMessages(
-                new UserEvents(new ProgressAggregator()::of, new RandomIdSource(), true),
+            new OutboxMessageFactory(
+                new UserEventRouter(new ProgressAggregator()::of, new RandomIdSource(), true),
                 new TicketSigner("tk" + ids.next()),
                 TestSigner.SIGNER,
                 ADMINISTRATOR),
@@ -105,7 +105,7 @@ record TestEngine(TopicReader reader, JobEngine engine) implements AutoCloseable
                 Clock.systemUTC(),
                 new SimpleMeterRegistry(),
                 journal,
-                JournalMark.open(directory.resolve(id)),
+                JournalHighWaterMark.open(directory.resolve(id)),
                 health,
                 new CoordinatorAudit(trail, key -> Optional.empty()))));
   }

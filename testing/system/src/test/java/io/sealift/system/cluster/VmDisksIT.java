@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.client.nbd.NbdServer;
 import io.sealift.client.remote.RemoteImages;
-import io.sealift.client.report.Notes;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.serve.NbdDisks;
-import io.sealift.client.site.Sites;
+import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import io.sealift.testing.RequiresPrograms;
@@ -54,10 +54,10 @@ class VmDisksIT {
     socket = file("nbd");
     served =
         new RemoteImages(
-            new Sites(host.rest(), Map.of(), Notes.to(line -> {})),
+            new SiteRequestRouter(host.rest(), Map.of(), UserMessages.to(line -> {})),
             SOUTH,
             image -> !image.name().equals("hidden"),
-            Notes.to(line -> {}));
+            UserMessages.to(line -> {}));
     server = NbdServer.start(Path.of(socket), Optional.empty(), new NbdDisks(served));
   }
 

@@ -9,7 +9,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.problem.ProblemCode;
 import io.sealift.coordinator.state.cluster.ArchivedWork;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
-import io.sealift.protocol.message.KeyTrial;
+import io.sealift.protocol.message.KeyTestRequest;
 import io.sealift.protocol.message.SegmentTransfer;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
@@ -47,10 +47,10 @@ final class ProgramSurface {
     command(surface, "sealift", Sealift.program(Map.of(), InputStream.nullInputStream()));
     for (Map.Entry<String, String> output :
         Map.of(
-                "error", "cli.terminal.Printout$ErrorFields",
-                "sites behind", "cli.command.SiteBarrier$Behind",
+                "error", "cli.terminal.CommandOutput$ErrorFields",
+                "sites behind", "cli.command.SiteSyncBarrier$LaggingSite",
                 "sealift image import", "cli.command.image.ImportResult",
-                "sealift disk", "cli.command.vm.DiskReport$Result")
+                "sealift disk", "cli.command.vm.VmDiskPrinter$Result")
             .entrySet()) {
       JsonShapes.WRITTEN.describe(
           surface, "json " + output.getKey(), Class.forName("io.sealift." + output.getValue()));
@@ -123,7 +123,7 @@ final class ProgramSurface {
     types.put("site-image", SiteImage.class);
     types.put("ticket", TransferTicket.class);
     types.put("grant", SealedGrant.class);
-    types.put("key-trial", KeyTrial.class);
+    types.put("key-trial", KeyTestRequest.class);
     Stream.of(HostApi.class, SegmentTransfer.class)
         .flatMap(api -> Stream.of(api.getClasses()))
         .filter(Class::isRecord)

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.aliyun.tea.NameInMap;
 import com.aliyun.tea.TeaModel;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec;
+import io.sealift.coordinator.alibaba.rpc.AlibabaProduct;
 import io.sealift.coordinator.alibaba.rpc.ParameterRule;
-import io.sealift.coordinator.alibaba.rpc.Product;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
@@ -88,14 +88,15 @@ class DocumentedParametersTest {
           "InvalidRegionId.NotFound");
 
   static Stream<ActionSpec> actions() {
-    return RegisteredActions.all().all().stream().filter(spec -> spec.product() != Product.ROS);
+    return RegisteredActions.all().all().stream()
+        .filter(spec -> spec.product() != AlibabaProduct.ROS);
   }
 
   @ParameterizedTest
   @MethodSource("actions")
   void everyParameterOfTheOfficialClientHasARule(ActionSpec spec) throws Exception {
     String models =
-        spec.product() == Product.ECS
+        spec.product() == AlibabaProduct.ECS
             ? "com.aliyun.ecs20140526.models."
             : "com.aliyun.kms20160120.models.";
     Set<String> known = spec.rules().stream().map(ParameterRule::name).collect(Collectors.toSet());

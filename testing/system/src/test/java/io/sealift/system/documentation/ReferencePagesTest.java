@@ -36,13 +36,15 @@ class ReferencePagesTest {
     isUpToDate("reference/metrics.md", MetricsPage.write());
   }
 
-  @Test void theCodeMapListsAllPackages() throws IOException {
-String name = "reference/code-map.md";
-String written = Files.readString(DOCS.resolve(name)).replaceAll("(?s)(\n## Packages\n).*", "$1");
-isUpToDate(name, written + PackageList.write(Path.of("../..")));
-}
+  @Test
+  void theCodeMapListsAllPackages() throws IOException {
+    String name = "reference/code-map.md";
+    String written =
+        Files.readString(DOCS.resolve(name)).replaceAll("(?s)(\n## Packages\n).*", "$1");
+    isUpToDate(name, written + PackageList.write(Path.of("../..")));
+  }
 
-@Test
+  @Test
   void theConfigurationPageIsUpToDate() throws IOException {
     isUpToDate(
         "reference/configuration.md",

@@ -2,12 +2,12 @@ package io.sealift.system.documentation;
 
 import io.sealift.coordinator.alibaba.ecs.EcsServices;
 import io.sealift.coordinator.alibaba.kms.KmsServices;
-import io.sealift.coordinator.alibaba.rpc.RpcActions;
+import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 import io.sealift.coordinator.api.ApiActions;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.query.ClusterView;
-import io.sealift.coordinator.query.OperationWatch;
+import io.sealift.coordinator.query.CompletionWaiter;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.model.RandomIdSource;
 import java.util.Optional;
@@ -16,7 +16,7 @@ import java.util.Optional;
 public final class RegisteredActions {
   private RegisteredActions() {}
 
-  public static RpcActions all() {
+  public static RpcActionRegistry all() {
     ClusterView view = new ClusterView();
     EcsServices ecs =
         new EcsServices(
@@ -25,7 +25,7 @@ public final class RegisteredActions {
             new LiveAgents(),
             CatalogPolicy.DEFAULTS,
             new RandomIdSource());
-    KmsServices kms = new KmsServices(view, new OperationWatch(view), Optional.empty());
+    KmsServices kms = new KmsServices(view, new CompletionWaiter(view), Optional.empty());
 
     return ApiActions.of(ecs, kms);
   }

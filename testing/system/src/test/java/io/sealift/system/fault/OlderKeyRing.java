@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.kms.local.KeyRingCopy;
-import io.sealift.agent.kms.local.KeyRingPlace;
+import io.sealift.agent.kms.local.KeyRingLocation;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.system.process.SavedBackup;
@@ -48,7 +48,7 @@ record OlderKeyRing(Operator operator, String key, int version, String image, Sa
   }
 
   private static int versionIn(KeySettings keys, String key) throws IOException {
-    return KeyRingCopy.read(KeyRingPlace.of(keys, Optional::empty)).keys().stream()
+    return KeyRingCopy.read(KeyRingLocation.of(keys, Optional::empty)).keys().stream()
         .filter(found -> found.keyId().value().equals(key))
         .findAny()
         .orElseThrow()

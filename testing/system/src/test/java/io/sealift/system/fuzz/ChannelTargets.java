@@ -2,17 +2,17 @@ package io.sealift.system.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.CheckedBlock;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
-import io.sealift.blocks.disk.Frames;
-import io.sealift.blocks.patch.OlderVersion;
-import io.sealift.blocks.patch.Pages;
-import io.sealift.blocks.patch.UnitBuffers;
-import io.sealift.blocks.transfer.ChannelSource;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.ReadRequest;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.blocks.transfer.SegmentReceiver;
@@ -22,7 +22,7 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.security.cipher.TransferCipher;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -43,7 +43,7 @@ final class ChannelTargets {
   private static final byte[] BYTES = Seeds.bytes("disk".repeat((int) SHAPE.sizeBytes() / 4));
   private static final Disk DISK =
       new FileDisk(
-          new FileDisk.Bytes() {
+          new FileDisk.SparseFile() {
             @Override
             public long sizeBytes() {
               return BYTES.length;
@@ -106,8 +106,8 @@ final class ChannelTargets {
     all.writeBytes(message(BLOCK_LIST, 0, DISK.hashes(0).encode()));
     all.writeBytes(between);
     for (int block = 0; block < SHAPE.blocksIn(0); block++) {
-      byte[] frame = new byte[Frames.bufferBytes(BLOCK)];
-      int length = Frames.compress(BYTES, SHAPE.blockLength(0, block), frame);
+      byte[] frame = new byte[BlockCompression.bufferBytes(BLOCK)];
+      int length = BlockCompression.compress(BYTES, SHAPE.blockLength(0, block), frame);
       all.writeBytes(message(ONE_BLOCK, block, Arrays.copyOf(frame, length)));
     }
     return all.toByteArray();
@@ -130,16 +130,20 @@ final class ChannelTargets {
         .array();
   }
 
-  private static Blocks receive(byte[] input) throws FailureException {
+  private static BlockSet receive(byte[] input) throws FailureException {
     try (SealedChannel channel = channel(input);
         CheckedBlock buffer = new CheckedBlock(BLOCK)) {
-      ChannelSource source = new ChannelSource(channel, SHAPE, 0, bytes -> {});
+      ChannelSegmentSource source = new ChannelSegmentSource(channel, SHAPE, 0, bytes -> {});
       hashes().require(source.hashes());
       SegmentReceiver receiver =
           new SegmentReceiver(
               source.hashes(), ChannelTargets::requireGenuine, buffer, StopSignal.NONE);
       source.patch(
-          receiver, OlderVersion.of(DISK), Pages.of(KEY), new UnitBuffers()::lend, StopSignal.NONE);
+          receiver,
+          DeltaBase.of(DISK),
+          PageHasher.of(KEY),
+          new PatchBuffers()::lend,
+          StopSignal.NONE);
       receiver.fetch(receiver.missing(), source);
       return receiver.missing();
     }
@@ -165,7 +169,7 @@ final class ChannelTargets {
       return new SegmentSender(DISK, DISK.hashes(0), Optional.empty())
           .serve(
               channel,
-              Transfer.AUTO,
+              TransferMode.AUTO,
               bytes -> assertThat(sent.addAndGet(bytes)).isLessThanOrEqualTo(6L * BLOCK));
     }
   }
@@ -175,7 +179,7 @@ final class ChannelTargets {
     Optional<ReadRequest> request = ReadRequest.parse(words[0], words[1]);
     if (request.isPresent()) {
       try (SealedChannel channel = channel(new byte[0])) {
-        request.get().answer(DISK, channel, Transfer.AUTO, bytes -> {});
+        request.get().answer(DISK, channel, TransferMode.AUTO, bytes -> {});
       }
     }
     return request;
@@ -206,7 +210,7 @@ final class ChannelTargets {
   }
 
   /** Sends its frames when they are awaited, and ignores the answers. */
-  private record Peer(ByteBuffer frames) implements SealedChannel.Wire {
+  private record Peer(ByteBuffer frames) implements SealedChannel.ByteTransport {
     @Override
     public void write(ByteBuffer frame) {}
 

@@ -3,7 +3,7 @@ package io.sealift.system.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.sealift.protocol.message.ForeignText;
+import io.sealift.protocol.message.TextSanitizer;
 import java.lang.management.ManagementFactory;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,7 +75,7 @@ record FuzzTarget(
       if (refusals.stream().noneMatch(type -> type.isInstance(e))) {
         throw new AssertionError(describe("fails with " + e, input), e);
       }
-      if (!ForeignText.isPrintable(String.valueOf(e.getMessage()))) {
+      if (!TextSanitizer.isPrintable(String.valueOf(e.getMessage()))) {
         throw new AssertionError(describe("refuses with more than a line of plain text", input), e);
       }
       return false;
@@ -86,7 +86,7 @@ record FuzzTarget(
     String text = Seeds.text(input);
     return "%s %s, for the input %s"
         .formatted(
-            name, defect, ForeignText.isPrintable(text) ? text : HexFormat.of().formatHex(input));
+            name, defect, TextSanitizer.isPrintable(text) ? text : HexFormat.of().formatHex(input));
   }
 
   private static long allocatedBytes() {

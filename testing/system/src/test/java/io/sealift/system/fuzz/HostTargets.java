@@ -14,7 +14,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.FollowApi;
 import io.sealift.protocol.api.RefusedException;
-import io.sealift.protocol.message.JsonProblem;
+import io.sealift.protocol.message.JsonErrorMessages;
 import io.sealift.protocol.message.SegmentTransfer;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.protocol.view.HostApi;
@@ -58,7 +58,7 @@ final class HostTargets {
         FuzzTarget.of(
             "image-choice",
             Seeds.json("{'name':'web','imageId':'m-web'}"),
-            input -> FuzzedSite.find(request(input, HostApi.ImageChoice.class)),
+            input -> FuzzedSite.find(request(input, HostApi.ImageSelector.class)),
             IOException.class),
         request("new-disk-key", HostApi.NewDiskKey.class, "{" + DISK + ",'key':'service'}"),
         request("disk-key", HostApi.DiskKey.class, DISK_KEY),
@@ -75,7 +75,7 @@ final class HostTargets {
                 List.of(
                     StrictJson.bytes(
                         FuzzedSite.find(
-                            new HostApi.ImageChoice(Optional.empty(), Optional.empty())))),
+                            new HostApi.ImageSelector(Optional.empty(), Optional.empty())))),
             HostTargets::siteImages,
             IOException.class),
         FuzzTarget.of(
@@ -115,7 +115,7 @@ final class HostTargets {
     try {
       body = StrictJson.read(input, type);
     } catch (IOException e) {
-      throw new IOException(JsonProblem.explain(e), e);
+      throw new IOException(JsonErrorMessages.explain(e), e);
     }
     assertThatCode(() -> assertThat(StrictJson.read(StrictJson.bytes(body), type)).isEqualTo(body))
         .doesNotThrowAnyException();
@@ -129,7 +129,7 @@ final class HostTargets {
 
   private static List<byte[]> greetingSeeds() {
     String signature = HostApi.Greeting.sign(TestSigner.SIGNER, NORTH, "ab");
-    Optional<HostApi.Alone> alone = Optional.of(new HostApi.Alone(Instant.EPOCH));
+    Optional<HostApi.OfflineStatus> alone = Optional.of(new HostApi.OfflineStatus(Instant.EPOCH));
     return List.of(
         StrictJson.bytes(
             new HostApi.Greeting("ab", signature, "ab-1.cd", alone, Optional.of(9103))));

@@ -10,22 +10,22 @@ import io.sealift.coordinator.state.TestSigner;
 import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
-import io.sealift.net.kafka.RegionCodec;
+import io.sealift.net.kafka.RegionMessageDecoder;
 import io.sealift.net.kafka.Topics;
 import io.sealift.net.kafka.TraceHeader;
 import io.sealift.protocol.api.DiagnosisApi;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.CatalogText;
-import io.sealift.protocol.message.ForeignText;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.JoinToken;
-import io.sealift.security.tls.Expiry;
+import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class MessageTargets {
             "record-key",
             Seeds.texts("agent-1"),
             key ->
-                RegionCodec.agent(
+                RegionMessageDecoder.agent(
                     new ConsumerRecord<>(Topics.reports(SOUTH), 0, 0, Seeds.text(key), key)),
             MessageFormatException.class),
         FuzzTarget.of(
@@ -143,12 +143,12 @@ final class MessageTargets {
       var unused = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
     }
     var diagnoses = new LiveAgents().diagnoses();
-    diagnoses.heard(message, Instant.EPOCH);
+    diagnoses.onAgentMessage(message, Instant.EPOCH);
     for (var shown : diagnoses.of(message.region(), Instant.EPOCH).agents()) {
       assertThat(
               Stream.concat(
                   shown.log().stream(), shown.checks().stream().map(DiagnosisApi.CheckJson::text)))
-          .allMatch(text -> text.matches("\"[^\"]*\"") && ForeignText.isPrintable(text));
+          .allMatch(text -> text.matches("\"[^\"]*\"") && TextSanitizer.isPrintable(text));
     }
     return FuzzedEngine.agent(message);
   }
@@ -180,7 +180,7 @@ final class MessageTargets {
             .formatted(Base64.getMimeEncoder().encodeToString(input));
     X509Certificate held = Pem.certificates("the agent", pem).get(0);
     return List.of(
-        Expiry.words(Expiry.of(held), Instant.EPOCH),
+        CertificateExpiry.describe(CertificateExpiry.of(held), Instant.EPOCH),
         TlsCertificate.commonNameOf(held),
         TlsCertificate.isSignedBy(held, List.of(held)));
   }

@@ -9,8 +9,8 @@ import io.sealift.agent.grant.FuzzedSource;
 import io.sealift.agent.transfer.AgentAuthenticator;
 import io.sealift.agent.transfer.AgentSigner;
 import io.sealift.agent.transfer.BlockPath;
+import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.SignedCall;
-import io.sealift.agent.transfer.SurveyReply;
 import io.sealift.coordinator.TestAgents;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureException;
@@ -55,7 +55,7 @@ final class SourceTargets {
 
   static {
     TICKETS.trust(COORDINATOR.announcement(), Duration.ZERO);
-    AGENTS.heard(
+    AGENTS.recordRegistration(
         TestAgents.agent("agent-1", NORTH, 1, 1, Instant.EPOCH)
             .withSigningPublicKey(CALLER.publicKey()),
         Instant.EPOCH);
@@ -87,7 +87,7 @@ final class SourceTargets {
         FuzzTarget.of(
             "survey-reply",
             () -> List.of(new byte[70]),
-            input -> assertThat(SurveyReply.decode(input).encode()).isEqualTo(input),
+            input -> assertThat(FingerprintReply.decode(input).encode()).isEqualTo(input),
             MessageFormatException.class));
   }
 

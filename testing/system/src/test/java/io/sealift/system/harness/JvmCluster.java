@@ -10,12 +10,12 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeySettings;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.s3.BucketSettings;
-import io.sealift.app.trial.AllAtOnce;
+import io.sealift.app.trial.ParallelTasks;
 import io.sealift.client.ClientSettings;
 import io.sealift.coordinator.Coordinator;
 import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.MetricsAddress;
-import io.sealift.coordinator.account.OldSignature;
+import io.sealift.coordinator.account.LegacySignaturePolicy;
 import io.sealift.coordinator.rules.CatalogPolicy;
 import io.sealift.coordinator.rules.CatalogPolicy.TagInheritance;
 import io.sealift.coordinator.rules.TransferRule;
@@ -23,7 +23,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
 import io.sealift.operations.audit.AuditSettings;
-import io.sealift.protocol.message.Transfer;
+import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.config.ByteSize;
 import io.sealift.runtime.telemetry.Telemetry;
 import io.sealift.security.signature.AccessKey;
@@ -170,7 +170,7 @@ public final class JvmCluster implements Cluster {
     boolean started = false;
     try {
       start(Role.COORDINATOR);
-      AllAtOnce.run(
+      ParallelTasks.run(
           REGIONS.stream()
               .map(region -> Role.agent(region.value()))
               .<Runnable>map(agent -> () -> Unchecked.run(() -> start(agent)))
@@ -190,7 +190,7 @@ public final class JvmCluster implements Cluster {
 
   /** A second copy to a region must take as long as the first one, so all copies are full. */
   private static CatalogPolicy policy(long maxImageBytes, int maxImages) {
-    TransferRule full = new TransferRule(Optional.empty(), Optional.empty(), Transfer.FULL);
+    TransferRule full = new TransferRule(Optional.empty(), Optional.empty(), TransferMode.FULL);
     return new CatalogPolicy(
         TagInheritance.INHERITED, maxImageBytes, maxImages, 50, Set.of(), List.of(full));
   }
@@ -267,7 +267,7 @@ public final class JvmCluster implements Cluster {
                 new ByteSize(0),
                 archiveAfter,
                 options.catalog,
-                OldSignature.ACCEPTED,
+                LegacySignaturePolicy.ACCEPTED,
                 Optional.empty(),
                 kafka.certificateOf(Principals.COORDINATOR),
                 Optional.empty(),
@@ -338,7 +338,7 @@ public final class JvmCluster implements Cluster {
     try {
       RegionAgent agent =
           startsAlone
-              ? RegionAgent.startAlone(settings, telemetry, line -> {}, line -> {})
+              ? RegionAgent.startAllowingOffline(settings, telemetry, line -> {}, line -> {})
               : RegionAgent.start(settings, telemetry, reports.getOrDefault(region, real -> real));
       agents.put(agentName(role), new RunningAgent(agent, telemetry));
     } catch (StoreException | KmsException e) {
@@ -444,7 +444,7 @@ public final class JvmCluster implements Cluster {
 
   @Override
   public void close() {
-    AllAtOnce.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList());
+    ParallelTasks.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList());
     agents.clear();
     stopCoordinator();
     kafka.close();

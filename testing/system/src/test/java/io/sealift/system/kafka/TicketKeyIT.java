@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.intake.DirectiveListener;
-import io.sealift.agent.kms.local.KnownKeys;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.store.StoreAdmission;
-import io.sealift.app.broker.CertificateSecurity;
+import io.sealift.app.broker.BrokerTlsSettings;
 import io.sealift.app.broker.EmbeddedKafka;
 import io.sealift.coordinator.engine.TicketKeyAnnouncer;
 import io.sealift.coordinator.query.ClusterView;
@@ -24,7 +24,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.StoreIdentity;
-import io.sealift.runtime.schedule.SteadyClock;
+import io.sealift.runtime.schedule.MonotonicClock;
 import io.sealift.security.ticket.CoordinatorTime;
 import io.sealift.security.ticket.TicketRefusedException;
 import io.sealift.security.ticket.TicketSigner;
@@ -60,7 +60,7 @@ class TicketKeyIT {
 
   @TempDir Path directory;
   private final KafkaHealth health = new KafkaHealth(new SimpleMeterRegistry());
-  private final TicketVerifier agent = new TicketVerifier(new SteadyClock());
+  private final TicketVerifier agent = new TicketVerifier(new MonotonicClock());
   private EmbeddedKafka kafka;
   private KafkaSettings settings;
   private TopicReader reader;
@@ -78,7 +78,7 @@ class TicketKeyIT {
                 agent,
                 new TargetDirectives(NORTH),
                 new StoreAdmission(NORTH, new StoreIdentity(new StoreId("st-1"), Optional.empty())),
-                new KnownKeys(new RegionId("south")),
+                new KeyDirectiveTracker(new RegionId("south")),
                 new CoordinatorTime(InstantSource.system(), InstantSource.system()),
                 InstantSource.system()));
   }
@@ -92,12 +92,12 @@ class TicketKeyIT {
     operator.run(commands[0]);
     Path broker = directory.resolve("tls/broker-1");
     kafka =
-        EmbeddedKafka.reachable(
+        EmbeddedKafka.startSecured(
             Files.createDirectory(directory.resolve("kafka")),
             "127.0.0.1",
             0,
             Optional.empty(),
-            new CertificateSecurity(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
+            new BrokerTlsSettings(broker.resolve("kafka.pem"), broker.resolve("ca.pem")));
     KafkaTools.writeSettings(directory.resolve("admin.properties"), Path.of("tls/admin"));
     operator.run(
         commands[1].replace("kafka-1:9092", kafka.bootstrapServers()) + " --replication-factor 1");

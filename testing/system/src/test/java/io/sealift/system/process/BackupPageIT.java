@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.client.report.ShellWord;
+import io.sealift.client.report.ShellQuoting;
 import io.sealift.operations.backup.RecoveryKey;
 import io.sealift.system.installation.PageCommands;
 import java.io.IOException;
@@ -171,7 +171,7 @@ class BackupPageIT {
   }
 
   private void run(String command) {
-    try (SealiftProcess process = start("bash -c " + ShellWord.quoted(command))) {
+    try (SealiftProcess process = start("bash -c " + ShellQuoting.quoted(command))) {
       assertThat(process.awaitExit()).as("%s: %s", command, process.err()).isZero();
     }
   }

@@ -3,7 +3,7 @@ package io.sealift.system.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.Disk;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.SnapshotGeometry;
@@ -115,7 +115,7 @@ public final class DiskImages {
         }
         segments.add(
             DiskHashes.Segment.of(
-                new BlockHashes(new Blocks(geometry, segment, data), hashes.toByteArray())));
+                new BlockHashes(new BlockSet(geometry, segment, data), hashes.toByteArray())));
       }
     }
     return new DiskHashes(geometry, segments).digest();

@@ -17,7 +17,7 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.runtime.schedule.Schedule;
+import io.sealift.runtime.schedule.BackgroundScheduler;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.JoinedSites;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class IdleSiteIT {
   private static final String DEAD = "dead";
 
   private final SiteNetwork network = new SiteNetwork();
-  private final Schedule registrations = new Schedule("simulated-sites");
+  private final BackgroundScheduler registrations = new BackgroundScheduler("simulated-sites");
   private final List<KafkaReporter> simulated = new ArrayList<>();
 
   @TempDir Path work;

@@ -12,7 +12,7 @@ import io.sealift.agent.envelope.SegmentSealer;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.blocks.disk.BlockHashes;
-import io.sealift.blocks.disk.Blocks;
+import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotGeometry;
@@ -178,7 +178,7 @@ class LargeBaseIT {
     BitSet all = new BitSet();
     all.set(0, context.geometry().blocksIn(segment));
     return new BlockHashes(
-        new Blocks(context.geometry(), segment, all), new byte[all.length() * BlockHash.LENGTH]);
+        new BlockSet(context.geometry(), segment, all), new byte[all.length() * BlockHash.LENGTH]);
   }
 
   /**
@@ -209,7 +209,7 @@ class LargeBaseIT {
           file.write(sealed);
         }
       }
-      SegmentSealer.Ends ends = sealer.finish(new AttemptId("a-large"));
+      SegmentSealer.HeadAndPadding ends = sealer.finish(new AttemptId("a-large"));
       file.seek(0);
       file.write(ends.head());
       file.setLength(ends.receipt().storedBytes());

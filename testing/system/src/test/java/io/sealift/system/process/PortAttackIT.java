@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.app.broker.FreePort;
 import io.sealift.protocol.message.StrictJson;
-import io.sealift.security.tls.ShownCertificate;
+import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
 import java.io.IOException;
@@ -64,7 +64,7 @@ class PortAttackIT {
     launchAgent();
     roles.forEach(role -> role.awaitLine(SealiftProcess.READY));
     api = sites.login().endpoint().getPort();
-    tls = ShownCertificate.trustingAll(Optional.empty()).getSocketFactory();
+    tls = ServerCertificateProbe.trustingAll(Optional.empty()).getSocketFactory();
     assertThat(isReady(api)).isTrue();
     assertThat(isReady(management)).isTrue();
     assertThat(answer(metrics, "/metrics")).isTrue();

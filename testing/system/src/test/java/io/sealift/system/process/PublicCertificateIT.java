@@ -6,7 +6,7 @@ import io.sealift.client.ClientSettings;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.tls.Pem;
-import io.sealift.security.tls.ShownCertificate;
+import io.sealift.security.tls.ServerCertificateProbe;
 import io.sealift.security.tls.TlsCertificate;
 import io.sealift.system.harness.JoinedSites;
 import io.sealift.system.harness.Role;
@@ -90,6 +90,8 @@ class PublicCertificateIT {
         .atMost(limit)
         .pollInterval(Duration.ofSeconds(1))
         .until(
-            () -> ShownCertificate.of(address, Optional.empty(), limit).equals(next.certificate()));
+            () ->
+                ServerCertificateProbe.of(address, Optional.empty(), limit)
+                    .equals(next.certificate()));
   }
 }

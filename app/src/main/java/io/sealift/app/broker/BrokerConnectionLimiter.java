@@ -1,0 +1,225 @@
+package io.sealift.app.broker;
+
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.server.HandshakeBudget;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.apache.kafka.common.memory.MemoryPool;
+import org.apache.kafka.common.memory.SimpleMemoryPool;
+import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.network.KafkaChannel;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the broker's memory and work for unauthenticated clients, and for each site. An account's
+ * producer counts as a site. Kafka's own limits are the same for all clients, so an attacker who
+ * reaches them locks everybody out. Thread-safe.
+ */
+final class BrokerConnectionLimiter {
+  /** The window of all rate limits. A TLS handshake times out after one to two periods. */
+  static final int PERIOD_SECONDS = 10;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(BrokerConnectionLimiter.class);
+
+  /** The limit of concurrent TLS handshakes. Each handshake takes up to 100 KiB. */
+  private static final int MAX_HANDSHAKES = 512;
+
+  /** The new connections that the known addresses of one user may open in a period. */
+  private static final int USER_STARTS = 500;
+
+  private static final int STRANGER_STARTS = 30;
+  private static final int ALL_STRANGER_STARTS = 150;
+
+  /** The limit of one site's open connections. An agent needs about 11. */
+  private static final int SITE_CONNECTIONS = 200;
+
+  /**
+   * The bytes that a site may send in a period. Kafka's write quota keeps honest agents far below
+   * this limit, but reconnecting evades the quota.
+   */
+  private static final int SITE_BYTES = 4 << 20;
+
+  /** The bytes per period for a site without ACLs: enough to receive Kafka's refusal. */
+  private static final int REFUSED_SITE_BYTES = 256 << 10;
+
+  /** The fixed cost that each request adds to its size in the site's budget. */
+  private static final int REQUEST_BYTES = 256;
+
+  private final KnownClientAddresses known;
+  private Predicate<String> hasRules = user -> false;
+  // The oldest first. A connection is a handshake until its first request.
+  private final List<Connection> handshakes = new ArrayList<>();
+  private final Map<String, SiteUsage> sites = new ConcurrentHashMap<>();
+
+  private HandshakeBudget starts = newBudget();
+
+  private static final class SiteUsage {
+    final List<Connection> connections = new ArrayList<>();
+    final KafkaRequestFilter requests;
+    boolean isAllowed;
+    volatile boolean isOverBudget;
+    long spent;
+
+    SiteUsage(String user) {
+      requests =
+          Principals.isOfAccessKey(user)
+              ? KafkaRequestFilter.ofProducer()
+              : new KafkaRequestFilter();
+    }
+
+    /** Throws if the site exceeds a limit, which makes Kafka close the connection. */
+    void require(boolean isWithinLimits) {
+      if (!isWithinLimits) {
+        isOverBudget = true;
+        throw new InvalidReceiveException("the site sends too much");
+      }
+    }
+  }
+
+  /**
+   * A client connection. It acts as a memory pool, because Kafka then passes it the size of each
+   * request before reading the body.
+   */
+  private final class Connection extends SimpleMemoryPool {
+    final SelectionKey key;
+    final String address;
+    String user = "";
+    boolean isOld;
+    int lastRequest;
+
+    Connection(SelectionKey key) {
+      super(1, 1, false, null);
+      this.key = key;
+      this.address = ((SocketChannel) key.channel()).socket().getInetAddress().getHostAddress();
+    }
+
+    @Override
+    public ByteBuffer tryAllocate(int size) {
+      admit(this, size);
+      return ByteBuffer.allocate(size);
+    }
+  }
+
+  BrokerConnectionLimiter(KnownClientAddresses known) {
+    this.known = known;
+  }
+
+  /** Sets the test for whether a user has ACLs. Each start of the broker reloads them. */
+  synchronized void useAclLookup(Predicate<String> rules) {
+    hasRules = rules;
+  }
+
+  /**
+   * Registers a new connection, and returns its memory pool. If there are too many handshakes, the
+   * address with the most loses its oldest one.
+   */
+  synchronized MemoryPool opened(SelectionKey key) {
+    Connection fresh = new Connection(key);
+    Optional<String> user = known.userOf(fresh.address);
+    if (!starts.admits(user.orElse(fresh.address), user.isPresent())) {
+      shutDown(key);
+    } else if (isFull(handshakes, fresh, MAX_HANDSHAKES)) {
+      Map<String, Integer> loads = new HashMap<>();
+      handshakes.forEach(each -> loads.merge(each.address, 1, Integer::sum));
+      Connection loser =
+          Collections.max(handshakes, Comparator.comparing(each -> loads.get(each.address)));
+      handshakes.remove(loser);
+      shutDown(loser.key);
+    }
+    return fresh;
+  }
+
+  private static HandshakeBudget newBudget() {
+    return new HandshakeBudget(USER_STARTS, STRANGER_STARTS, ALL_STRANGER_STARTS);
+  }
+
+  private static boolean isFull(List<Connection> connections, Connection added, int most) {
+    connections.removeIf(each -> !each.key.isValid());
+    connections.add(added);
+    return connections.size() > most;
+  }
+
+  private synchronized void admit(Connection connection, int size) {
+    if (connection.user.isEmpty()) {
+      authenticated(connection);
+    }
+    @Nullable SiteUsage site = sites.get(connection.user);
+    if (site != null) {
+      connection.lastRequest = size;
+      site.spent += size + REQUEST_BYTES;
+      site.isAllowed = site.isAllowed || hasRules.test(connection.user);
+      site.require(site.spent <= (site.isAllowed ? SITE_BYTES : REFUSED_SITE_BYTES));
+    }
+  }
+
+  /** Checks a complete request, before Kafka parses it. Only that site waits meanwhile. */
+  void received(KafkaChannel channel, ByteBuffer request) {
+    @Nullable SiteUsage site = sites.get(channel.principal().getName());
+    if (site != null) {
+      synchronized (site) {
+        site.require(site.requests.allows(channel, request));
+      }
+    }
+  }
+
+  private void authenticated(Connection connection) {
+    connection.user = ((KafkaChannel) connection.key.attachment()).principal().getName();
+    handshakes.remove(connection);
+    known.add(connection.address, connection.user);
+    if (connection.user.startsWith(Principals.AGENTS)
+        || Principals.isOfAccessKey(connection.user)) {
+      SiteUsage site = sites.computeIfAbsent(connection.user, SiteUsage::new);
+      if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
+        // Kafka notices a shutdown only after its response, so such connections still count.
+        site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
+        shutDown(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
+      }
+    }
+  }
+
+  /** Starts the next period. Cuts slow handshakes, and the connections of removed sites. */
+  synchronized void nextPeriod() {
+    handshakes.stream().filter(each -> each.isOld).forEach(each -> shutDown(each.key));
+    handshakes.forEach(each -> each.isOld = true);
+    starts = newBudget();
+    sites.forEach(this::nextPeriod);
+    known.save();
+  }
+
+  private void nextPeriod(String user, SiteUsage site) {
+    if (site.isOverBudget) {
+      LOGGER.atWarn().addKeyValue("subject", user).log("a site sends too much to kafka");
+    }
+    site.isOverBudget = false;
+    site.isAllowed = hasRules.test(user);
+    site.connections.removeIf(each -> !each.key.isValid());
+    site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> shutDown(each.key));
+    // A request that never arrives completely keeps its memory, so it counts again.
+    site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
+  }
+
+  /**
+   * Shuts the socket down, so that Kafka sees the end of the stream and frees the connection. Kafka
+   * would not notice a closed socket.
+   */
+  static void shutDown(SelectionKey key) {
+    try {
+      ((SocketChannel) key.channel()).shutdownInput().shutdownOutput();
+    } catch (IOException e) {
+      LOGGER.atDebug().addKeyValue("reason", e.toString()).log("connection has ended already");
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package io.sealift.app.broker;
+
+import io.sealift.net.kafka.Principals;
+import io.sealift.net.kafka.ReloadingSslEngines;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
+
+/**
+ * Makes a broker accept only clients with a certificate of the cluster's authority, and only
+ * actions that the access rules allow.
+ *
+ * @param keyStore the broker's key and certificate, in one PEM file
+ * @param authorities the trusted certificates, in one PEM file
+ */
+public record BrokerTlsSettings(Path keyStore, Path authorities) {
+  /** Returns the settings that replace those of a broker without security. */
+  Map<String, String> settings(Map<String, String> clear) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String listeners : new String[] {"listeners", "advertised.listeners"}) {
+      settings.put(listeners, clear.getOrDefault(listeners, "").replace("PLAINTEXT:", "SSL:"));
+    }
+    settings.put("listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL");
+    settings.put("inter.broker.listener.name", "SSL");
+    settings.put("ssl.enabled.protocols", "TLSv1.3");
+    settings.put("ssl.keystore.type", "PEM");
+    settings.put("ssl.keystore.location", keyStore.toString());
+    settings.put("ssl.truststore.type", "PEM");
+    settings.put("ssl.truststore.location", authorities.toString());
+    settings.put("ssl.engine.factory.class", ReloadingSslEngines.class.getName());
+    settings.put("ssl.client.auth", "required");
+    // The broker reaches its controller by a loopback address, which no certificate has to contain.
+    settings.put("listener.name.controller.ssl.endpoint.identification.algorithm", "");
+    settings.put("ssl.principal.mapping.rules", Principals.MAPPING_RULE);
+    settings.put("authorizer.class.name", StandardAuthorizer.class.getName());
+    settings.put(
+        "super.users",
+        "User:%s;User:%s".formatted(Principals.broker(BrokerSettings.NODE_ID), Principals.ADMIN));
+    return settings;
+  }
+}

@@ -1,0 +1,38 @@
+package io.sealift.app.broker;
+
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.utils.internals.Exit;
+
+/**
+ * When its disk fails, Kafka ends the whole process without a message. With this class, only the
+ * thread that noticed the failure ends, and the embedded brokers of this process are notified.
+ */
+final class KafkaExitInterceptor {
+  private static final Set<Runnable> BROKERS = new CopyOnWriteArraySet<>();
+
+  static {
+    // Kafka documents these two methods for tests only, but there is no other way.
+    Exit.setHaltProcedure((status, message) -> failed());
+    Exit.setExitProcedure((status, message) -> failed());
+  }
+
+  private KafkaExitInterceptor() {}
+
+  /** Calls {@code broker} whenever Kafka wants to end the process. It must return quickly. */
+  static void addListener(Runnable broker) {
+    BROKERS.add(broker);
+  }
+
+  static void removeListener(Runnable broker) {
+    BROKERS.remove(broker);
+  }
+
+  // Kafka does not say which broker has failed. If there are several, the healthy ones restart,
+  // too.
+  private static void failed() {
+    BROKERS.forEach(Runnable::run);
+    throw new KafkaException("the broker has failed");
+  }
+}

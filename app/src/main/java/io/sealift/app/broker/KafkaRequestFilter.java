@@ -1,0 +1,117 @@
+package io.sealift.app.broker;
+
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.StreamSupport;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.record.internal.BaseRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.ShareFetchRequest;
+
+/** Finds a site's requests that would take far more of Kafka's memory than their size. */
+final class KafkaRequestFilter {
+  /**
+   * The size limit of a request without records, and of all partition names that a site fetches.
+   */
+  private static final int SMALL = 4 << 10;
+
+  /**
+   * The size limit of a produce request: the largest record, plus a small batch for a second topic.
+   */
+  private static final int LARGE = (1 << 20) + (64 << 10);
+
+  /** The limit of records plus headers in one batch. An agent's batch has a few hundred. */
+  private static final int MAX_PARTS = 4_000;
+
+  /**
+   * Limits a fetch's wait, because the fetch keeps its memory even after its connection has ended.
+   */
+  private static final int MAX_WAIT_MILLIS = 120_000;
+
+  private final Set<Object> partitions = new HashSet<>();
+  private final Map<Object, String> members = new WeakHashMap<>();
+
+  private final boolean checksRecords;
+
+  KafkaRequestFilter() {
+    this(true);
+  }
+
+  private KafkaRequestFilter(boolean checksRecords) {
+    this.checksRecords = checksRecords;
+  }
+
+  /**
+   * Creates the filter for an account's producer. It checks only the size of produce requests,
+   * because third-party clients compress and use older protocol versions.
+   */
+  static KafkaRequestFilter ofProducer() {
+    return new KafkaRequestFilter(false);
+  }
+
+  boolean allows(Object connection, ByteBuffer request) {
+    RequestHeader header = RequestHeader.parse(request);
+    short version = header.apiVersion();
+    var body = new ByteBufferAccessor(request);
+    if (header.apiKey() == ApiKeys.PRODUCE && !checksRecords) {
+      return request.limit() <= LARGE;
+    }
+    if (header.apiKey() == ApiKeys.PRODUCE) {
+      // From version 9: no transactional id, 6 other bytes, and the number of topics plus 1.
+      return request.limit() <= LARGE
+          && version >= 9
+          && request.get(request.position()) == 0
+          && Byte.toUnsignedInt(request.get(request.position() + 7)) <= 4
+          && ProduceRequest.parse(body, version).data().topicData().stream()
+              .map(TopicProduceData::partitionData)
+              .allMatch(parts -> parts.size() == 1 && isPlain(parts.get(0).records()));
+    }
+    if (request.limit() > SMALL) {
+      return false;
+    }
+    if (header.apiKey() == ApiKeys.SHARE_FETCH) {
+      // Kafka frees only the last session of a connection. The others would stay forever.
+      ShareFetchRequest fetch = ShareFetchRequest.parse(body, version);
+      String member = fetch.data().memberId();
+      return member.equals(members.computeIfAbsent(connection, first -> member))
+          && reads(fetch.shareFetchData(Map.of()), fetch.maxWait());
+    }
+    if (header.apiKey() == ApiKeys.FETCH) {
+      FetchRequest fetch = FetchRequest.parse(body, version);
+      return reads(fetch.fetchData(Map.of()).keySet(), fetch.maxWait());
+    }
+    return true;
+  }
+
+  // The topics refuse compression too, but only after Snappy has allocated what a batch announces.
+  private static boolean isPlain(BaseRecords records) {
+    if (!(records instanceof MemoryRecords batches)
+        || StreamSupport.stream(batches.batches().spliterator(), false)
+            .anyMatch(RecordBatch::isCompressed)) {
+      return false;
+    }
+    int parts = 0;
+    for (var record : batches.records()) {
+      parts += 1 + record.headers().length;
+    }
+    return parts <= MAX_PARTS;
+  }
+
+  // A session keeps each partition that a fetch has named, even if the partition does not exist.
+  private boolean reads(Collection<?> named, int waitMillis) {
+    if (!partitions.containsAll(named) && ("" + partitions + named).length() <= SMALL) {
+      partitions.addAll(named);
+    }
+    return waitMillis <= MAX_WAIT_MILLIS && partitions.containsAll(named);
+  }
+}

@@ -1,0 +1,61 @@
+package io.sealift.app.broker;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Time;
+
+/**
+ * A clock for Kafka that never goes back, and follows a jump ahead only after it has lasted an
+ * hour. After a step back by an hour, a broker would otherwise not connect to its controller for an
+ * hour. After a step ahead, it would delete records early, and keep those that it dates in the
+ * future.
+ */
+final class MonotonicKafkaTime implements Time {
+  private static final long CONFIRMATION_MILLIS = TimeUnit.HOURS.toMillis(1);
+  private static final long LONGEST_STOP_MILLIS = TimeUnit.DAYS.toMillis(7);
+  private static final long LEAST_JUMP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+  /**
+   * A file that Kafka never writes. Its modification time stores this clock's value across
+   * restarts, and is set explicitly because the system clock may be wrong.
+   */
+  private final File note;
+
+  private long agreedAt = hiResClockMs();
+  private long lead;
+  private long notedAt = agreedAt - LEAST_JUMP_MILLIS - 1;
+
+  /** A start long after the last run counts as a jump, because the clock may be wrong. */
+  MonotonicKafkaTime(Path logDirectory) {
+    note = logDirectory.resolve("meta.properties").toFile();
+    long lastRun = note.lastModified();
+    long wall = System.currentTimeMillis();
+    lead = (lastRun > 0 && wall - lastRun > LONGEST_STOP_MILLIS ? lastRun : wall) - agreedAt;
+  }
+
+  @Override
+  public synchronized long milliseconds() {
+    long wall = System.currentTimeMillis();
+    long steady = hiResClockMs();
+    if (wall - steady - lead < LEAST_JUMP_MILLIS || steady - agreedAt > CONFIRMATION_MILLIS) {
+      lead = Math.max(lead, wall - steady);
+      agreedAt = steady;
+    }
+    if (steady - notedAt > LEAST_JUMP_MILLIS) {
+      notedAt = steady;
+      boolean unused = note.setLastModified(steady + lead);
+    }
+    return steady + lead;
+  }
+
+  @Override
+  public long nanoseconds() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public void sleep(long millis) {
+    Time.SYSTEM.sleep(millis);
+  }
+}

@@ -1,0 +1,118 @@
+package io.sealift.app.layout;
+
+import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.certificate.AuthoritySettings;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.authority.CertificateDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The settings and certificates that the head office's backup contains.
+ *
+ * @param sites by the name of their part
+ * @param authority the directory of the online authority, if the coordinator has one
+ */
+public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path> authority)
+    implements HeadOfficeBackup.MachineFiles {
+  /** The name of the backup part with an installed site's settings. */
+  public static final String SETTINGS = "settings";
+
+  /** The name of the backup part of a trial's site is this prefix plus the region. */
+  public static final String OF_TRIAL = SETTINGS + "-";
+
+  /** The name of the backup part for a certificate authority outside any site's directory. */
+  public static final String AUTHORITY = "authority";
+
+  /** The prefix of certificate files within a backup part. */
+  public static final String TLS = "tls/";
+
+  /** A coordinator whose settings are elsewhere, as in a container, saves only its authority. */
+  public static BackedUpSiteFiles of(CoordinatorSettings coordinator, Optional<Path> config) {
+    Optional<Path> site =
+        config
+            .map(Directories::of)
+            .filter(
+                directory ->
+                    Role.COORDINATOR.fileIn(directory).equals(config.get().toAbsolutePath()));
+    return new BackedUpSiteFiles(
+        site.map(directory -> Map.of(SETTINGS, MachineLayout.in(directory))).orElse(Map.of()),
+        coordinator.authority().map(AuthoritySettings::directory));
+  }
+
+  /**
+   * Selects the files of all sites of a trial, because they are all on the head office's machine.
+   */
+  public static BackedUpSiteFiles of(CoordinatorSettings coordinator, TrialLayout trial) {
+    return new BackedUpSiteFiles(
+        coordinator.regions().stream()
+            .collect(Collectors.toMap(region -> OF_TRIAL + region, trial::site)),
+        coordinator.authority().map(AuthoritySettings::directory));
+  }
+
+  /** Fails if the machine has lost its settings or its authority, so that the good backups stay. */
+  @Override
+  public Map<String, BackupContents> read() throws IOException {
+    Map<String, BackupContents> parts = new HashMap<>();
+    for (Map.Entry<String, MachineLayout> site : sites.entrySet()) {
+      if (!Files.exists(Role.COORDINATOR.fileIn(site.getValue().settings()))
+          && settingsOf(site.getValue()).isEmpty()) {
+        throw new IOException(site.getValue().settings() + " has no settings");
+      }
+      parts.put(site.getKey(), contentsOf(site.getValue()));
+    }
+    if (authority.isPresent()) {
+      var unused =
+          new CertificateDirectory(authority.get(), Instant.now(), Duration.ZERO).authority();
+      if (sites.values().stream().noneMatch(site -> site.certificates().equals(authority.get()))) {
+        parts.put(AUTHORITY, new BackupContents(certificatesIn(authority.get())));
+      }
+    }
+    return parts;
+  }
+
+  public static BackupContents contentsOf(MachineLayout site) throws IOException {
+    Map<String, byte[]> files = certificatesIn(site.certificates());
+    for (Path file : settingsOf(site)) {
+      files.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
+    }
+    return new BackupContents(files);
+  }
+
+  /** Returns the files of the configured roles, and the S3 credentials. */
+  public static List<Path> settingsOf(MachineLayout site) throws IOException {
+    return Stream.concat(
+            Role.configuredIn(site.settings()).values().stream(),
+            Stream.of(site.s3Credentials()).filter(Files::exists))
+        .toList();
+  }
+
+  /** Returns the files by name, without locks and unfinished ones. */
+  public static Map<String, byte[]> certificatesIn(Path directory) throws IOException {
+    Map<String, byte[]> files = new HashMap<>();
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> all = Files.walk(directory)) {
+        for (Path file : all.filter(Files::isRegularFile).toList()) {
+          if (!String.valueOf(file.getFileName()).matches("\\..*|.*\\.new")) {
+            files.put(TLS + directory.relativize(file), Files.readAllBytes(file));
+          }
+        }
+      } catch (UncheckedIOException e) {
+        throw e.getCause();
+      }
+    }
+    return files;
+  }
+}

@@ -1,0 +1,142 @@
+package io.sealift.app.layout;
+
+import io.sealift.agent.store.s3.BucketConfig;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.privilege.ActingUser;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * New {@code s3.*} and {@code keys.*} settings of a region, before they are saved. A command that
+ * names a bucket also takes the AWS variables of its environment, because services, backups and
+ * later starts do not have them.
+ *
+ * @param settings the saved ones with the changes
+ * @param credentials the text of a new credentials file
+ * @param variables the names of the variables that were taken
+ */
+public record StoreSettingsChange(
+    Map<String, String> settings, Optional<String> credentials, List<String> variables) {
+  /** The name of the file for {@link #credentials}. */
+  public static final String CREDENTIALS_FILE = "s3-credentials";
+
+  private static final String KEY = "AWS_ACCESS_KEY_ID";
+  private static final String SECRET = "AWS_SECRET_ACCESS_KEY";
+
+  /** A check of unsaved settings. Their credentials file may exist only during the call. */
+  @FunctionalInterface
+  public interface SettingsCheck<T, E extends Exception> {
+    T run(StoreAndKeySettings settings) throws IOException, E;
+  }
+
+  /**
+   * Merges the settings. Given settings win over the environment, and both over the saved ones.
+   * Temporary credentials are not taken.
+   *
+   * @param saved the saved settings, with the given ones already applied
+   * @throws ConfigException if the merged settings are invalid, or {@code s3.*} lacks a bucket
+   */
+  public static StoreSettingsChange of(
+      Map<String, String> saved,
+      Map<String, String> given,
+      Map<String, String> environment,
+      Path credentialsFile)
+      throws ConfigException {
+    Map<String, String> all = new TreeMap<>(saved);
+
+    List<String> taken = new ArrayList<>();
+    Predicate<String> isSet =
+        name ->
+            given.containsKey(StoreAndKeySettings.URL)
+                && !environment.getOrDefault(name, "").isBlank();
+    Map.of(
+            BucketConfig.ENDPOINT.name(),
+            List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
+            BucketConfig.REGION.name(),
+            List.of("AWS_REGION", "AWS_DEFAULT_REGION"))
+        .forEach(
+            (setting, names) ->
+                names.stream()
+                    .filter(name -> isSet.test(name) && !given.containsKey(setting))
+                    .findFirst()
+                    .ifPresent(
+                        name -> {
+                          all.put(setting, environment.getOrDefault(name, ""));
+                          taken.add(name);
+                        }));
+    Optional<String> credentials = Optional.empty();
+    if (isSet.test(KEY)
+        && isSet.test(SECRET)
+        && !isSet.test("AWS_SESSION_TOKEN")
+        && !given.containsKey(StoreAndKeySettings.CREDENTIALS)) {
+      credentials =
+          Optional.of(
+              "[default]%naws_access_key_id = %s%naws_secret_access_key = %s%n"
+                  .formatted(environment.get(KEY), environment.get(SECRET)));
+      all.put(StoreAndKeySettings.CREDENTIALS, credentialsFile.toString());
+      taken.addAll(List.of(KEY, SECRET));
+    }
+    if (!all.containsKey(StoreAndKeySettings.URL)
+        && given.keySet().stream().anyMatch(name -> name.startsWith("s3."))) {
+
+      throw new ConfigException(List.of("the s3.* settings need a bucket: name it with --store"));
+    }
+    new StoreAndKeySettings(all).files().forEach((name, path) -> all.put(name, path.toString()));
+    return new StoreSettingsChange(all, credentials, taken.stream().sorted().toList());
+  }
+
+  /** Whether the region has a bucket, but the AWS SDK must find the credentials by itself. */
+  public boolean lacksCredentials() {
+    return settings.containsKey(StoreAndKeySettings.URL)
+        && !settings.containsKey(StoreAndKeySettings.CREDENTIALS);
+  }
+
+  /**
+   * Tries the new settings. Meanwhile, new credentials are in a private temporary file.
+   *
+   * @throws ConfigException if the new settings are invalid
+   * @throws E if the trial rejects them
+   */
+  public <T, E extends Exception> T tryOut(SettingsCheck<T, E> trial)
+      throws IOException, ConfigException, E {
+    if (credentials.isEmpty()) {
+      return trial.run(new StoreAndKeySettings(settings));
+    }
+    // Only root can write the temporary directory of root's set-up.
+    Path file =
+        ActingUser.isSwitched()
+            ? Files.createTempFile(Path.of("/tmp"), "sealift-", "")
+            : Files.createTempFile("sealift-", "");
+    try {
+      Map<String, String> all = new HashMap<>(settings);
+      all.put(
+          StoreAndKeySettings.CREDENTIALS, Files.writeString(file, credentials.get()).toString());
+      return trial.run(new StoreAndKeySettings(all));
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  /** Tells the user which variables were saved in this directory. */
+  public Optional<String> notice(Path directory) {
+    if (variables.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Saved %s in private files in %s.".formatted(String.join(", ", variables), directory));
+  }
+
+  /** Leaves out the credentials. */
+  @Override
+  public String toString() {
+    return settings.toString();
+  }
+}

@@ -1,0 +1,230 @@
+package io.sealift.app.layout;
+
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.ServiceUser;
+import io.sealift.runtime.privilege.Subprocesses;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Starts roles with systemd. Without it, tells the user how to start them. */
+public record SystemdServices(MachineLayout layout) {
+  private static final Path RUNNING = Path.of("/run/systemd/system");
+  private static final Path UNITS = Path.of("/usr/lib/systemd/system");
+  private static final Path OVERRIDES = Path.of("/etc/systemd/system");
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  /** Asks whether a role works. An {@link IOException} means: not yet. */
+  @FunctionalInterface
+  public interface Readiness {
+    boolean isReady() throws IOException, InterruptedException;
+  }
+
+  private boolean hasUnits() {
+    return layout.isPackage() && Files.exists(UNITS.resolve(Role.AGENT.service() + ".service"));
+  }
+
+  public boolean canStart() {
+    return hasUnits() && Files.isDirectory(RUNNING);
+  }
+
+  /** The command line that runs the role in the foreground. */
+  private String command(String program, SettingsFile settings) {
+    return "%s%s %s --config %s"
+        .formatted(
+            hasUnits() ? "runuser -u %s -- ".formatted(ServiceUser.NAME) : "",
+            program,
+            settings.role().command(),
+            ShellQuoting.quoted(settings.path().toString()));
+  }
+
+  /**
+   * Returns when the roles have stopped. Does nothing without systemd.
+   *
+   * @throws CommandFailure with {@code FAILED} if systemctl fails
+   */
+  public void stop(List<SettingsFile> roles)
+      throws IOException, InterruptedException, CommandFailure {
+    if (canStart()) {
+      // Kafka is the first role. The others stop faster while it runs.
+      for (int i = roles.size() - 1; i >= 0; i--) {
+        require("stop", roles.get(i).role().service());
+      }
+    }
+  }
+
+  /**
+   * Starts a role now and at every boot, and does not wait for it.
+   *
+   * @throws CommandFailure with {@code FAILED} if systemctl fails
+   */
+  public void restartInBackground(SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    require("--no-block", "restart", enable(settings));
+  }
+
+  /**
+   * Starts a role now and at every boot, and returns when its unit is ready.
+   *
+   * @param verb {@code start}, or {@code restart} for changed settings
+   * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time
+   */
+  public void run(String verb, SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    run(verb, settings, () -> true);
+  }
+
+  /**
+   * Starts a role, and waits for both its unit and {@code readiness}, because an agent's unit can
+   * be ready before the agent has joined.
+   *
+   * @throws CommandFailure with {@code FAILED} if the unit stops or is not ready in time
+   */
+  public void run(String verb, SettingsFile settings, Readiness readiness)
+      throws IOException, InterruptedException, CommandFailure {
+    String service = enable(settings);
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, TIMEOUT);
+    // The exit code is ignored, because systemctl also fails when it merely times out.
+    boolean unused = systemctl(verb, service);
+    while (true) {
+      String state = property(service, "SubState");
+      String reason = property(service, "StatusText");
+      try {
+        if (state.equals("running") && readiness.isReady()) {
+          return;
+        }
+      } catch (IOException e) {
+        reason = String.valueOf(e.getMessage());
+      }
+      boolean isAlive = state.equals("running") || state.equals("start");
+      if (!isAlive || retries.isOver()) {
+        throw CommandFailure.failed(
+            "%1$s %2$s; see why with 'sealift doctor', then repeat this command"
+                .formatted(
+                    service,
+                    isAlive
+                        ? "is not ready after %d minutes (%s)"
+                            .formatted(TIMEOUT.toMinutes(), reason)
+                        : "has stopped"));
+      }
+      retries.pause();
+    }
+  }
+
+  private String enable(SettingsFile settings)
+      throws IOException, InterruptedException, CommandFailure {
+    String service = settings.role().service();
+    allowDirectories(settings);
+    require("daemon-reload");
+    require("enable", service);
+    return service;
+  }
+
+  private static String property(String service, String name) throws IOException {
+    Process show =
+        Subprocesses.systemTool(List.of("systemctl", "show", "--value", "-p", name, service))
+            .start();
+    return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  }
+
+  /** Lets the services write the directories of restored settings, once they are enabled. */
+  @SuppressWarnings("try") // The scope only has to be open.
+  public void allowDirectories() throws IOException {
+    try (ActingUser.Scope root = ActingUser.enterRoot()) {
+      if (canStart() && ActingUser.isRoot()) {
+        for (Role role : Role.configuredIn(layout.settings()).keySet()) {
+          allowDirectories(new SettingsFile(role, layout));
+        }
+      }
+    }
+  }
+
+  private void allowDirectories(SettingsFile settings) throws IOException {
+    allowDirectories(settings, OVERRIDES);
+  }
+
+  /**
+   * Writes a systemd drop-in for the role's unit, which can otherwise write only below the
+   * package's directory.
+   */
+  void allowDirectories(SettingsFile settings, Path overrides) throws IOException {
+    List<String> needed = quoted("", settings.directories());
+    // The prefix "-" lets the coordinator start although its backup drive is not mounted.
+    List<String> writable =
+        Stream.concat(
+                needed.stream(), quoted("-", settings.backupDirectory().stream().toList()).stream())
+            .toList();
+    Path file = overrides.resolve(settings.role().service() + ".service.d/directories.conf");
+    if (writable.isEmpty()) {
+      Files.deleteIfExists(file);
+    } else {
+      Directories.create(file.resolveSibling(""));
+      AtomicFile.writePublic(
+          file,
+          "[Unit]%nRequiresMountsFor=%s%n[Service]%nReadWritePaths=%s%n"
+              .formatted(String.join(" ", needed), String.join(" ", writable)));
+    }
+  }
+
+  private List<String> quoted(String prefix, List<Path> directories) throws IOException {
+    // The settings may come from a backup, and a line break would add a command to the unit.
+    for (Path directory : directories) {
+      if (!TextSanitizer.isPrintable(directory.toString())) {
+        throw new IOException(
+            "the settings name a directory with a control character; correct them in "
+                + layout.settings());
+      }
+    }
+    return directories.stream()
+        .filter(path -> !path.startsWith(layout.data()))
+        .map(
+            path ->
+                '"'
+                    + prefix
+                    + path.toString().replaceAll("[\\\\\"]", "\\\\$0").replace("%", "%%")
+                    + '"')
+        .toList();
+  }
+
+  private static void require(String... arguments)
+      throws IOException, InterruptedException, CommandFailure {
+    if (!systemctl(arguments)) {
+      throw CommandFailure.failed(
+          "'systemctl %s' has failed; fix the cause, then repeat this command"
+              .formatted(String.join(" ", arguments)));
+    }
+  }
+
+  private static boolean systemctl(String... arguments) throws IOException, InterruptedException {
+    ProcessBuilder program =
+        Subprocesses.systemTool(
+                Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    return ActingUser.asRoot(program::start).waitFor() == 0;
+  }
+
+  /** Prints how to start the roles, and returns the commands. */
+  public List<String> printCommands(
+      String program, List<SettingsFile> roles, CommandOutput printout) {
+    printout.line(
+        roles.size() == 1
+            ? "Start the agent, or restart it if it runs:"
+            : "Start these processes, and keep them running:");
+    List<String> commands = roles.stream().map(role -> command(program, role)).toList();
+    commands.forEach(command -> printout.line("  " + command));
+    return commands;
+  }
+}

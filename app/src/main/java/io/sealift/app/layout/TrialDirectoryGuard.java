@@ -1,0 +1,245 @@
+package io.sealift.app.layout;
+
+import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ShellQuoting;
+import io.sealift.model.RandomIdSource;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.security.signature.Hashes;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides whether a command may use the directory of a trial cluster, and locks it. The directory
+ * names keys, programs and addresses, so files that a stranger has planted must never be used.
+ */
+public record TrialDirectoryGuard(TrialLayout trial) {
+  private static final String LOCK = "lock";
+  private static final String MARK = "mark";
+  private static final int MAX_MARK_BYTES = 256;
+
+  /**
+   * Checks that the trial's directory belongs to this user.
+   *
+   * @throws IOException if another user owns it, or root has left unwritable Kafka files there
+   */
+  public void requireOwner() throws IOException {
+    Path directory = trial.root();
+    if ((isForeign(directory) && !isOfRoot(directory))
+        || (Files.exists(directory) && isForeign(directory.toRealPath()))) {
+      throw new IOException(
+          "cannot use %s: it belongs to another user; run this as that user, or name a new directory"
+              .formatted(directory));
+    }
+    if (!ActingUser.isRoot()) {
+      for (RegionId region : trial.regions()) {
+        requireWritable(trial.site(region).data().resolve("kafka"));
+      }
+    }
+  }
+
+  /** Some file systems, such as NFS, give all of a user's new files to another user. */
+  private static boolean isForeign(Path directory) throws IOException {
+    Path parent = Directories.of(directory);
+    return Directories.isForeign(directory)
+        && !(Files.isWritable(parent) && Directories.isOwn(directory, parent));
+  }
+
+  /**
+   * Refuses unwritable files of root, which a killed backup or restore may have left. Kafka's own
+   * error would not name the file.
+   */
+  private static void requireWritable(Path file) throws IOException {
+    // Kafka makes some of its own files read-only.
+    if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
+      throw new IOException(
+          "cannot write %s: it belongs to root; run chown -R on the cluster's directory"
+              .formatted(file));
+    }
+    if (Files.isReadable(file)) {
+      for (Path below : entries(file)) {
+        requireWritable(below);
+      }
+    }
+  }
+
+  private static boolean isOfRoot(Path file) throws IOException {
+    return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals("root");
+  }
+
+  /**
+   * Refuses a directory that the user did not name, unless it is new or has the user's mark. A
+   * checkout or an archive can bring a {@code .sealift} along, whose files then belong to the user.
+   *
+   * @throws CommandFailure with {@code USAGE} if the directory is not trusted
+   */
+  public void requireMarkedOrNew(Map<String, String> environment)
+      throws IOException, CommandFailure {
+    trial.requireCurrentFormat();
+    Path root = trial.root();
+    // In a directory like /tmp, another user could change files and links after the check.
+    boolean isTrusted =
+        !Directories.isForeign(root)
+            && (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)
+                || receipt(environment).filter(Files::exists).isPresent()
+                || hasOnlyStores(root));
+    if (!isTrusted) {
+      throw CommandFailure.usage(
+          "%s was not made here by your 'sealift up': name another directory with --dir; only if you trust this one, run 'sealift up --dir %s' once"
+              .formatted(root, ShellQuoting.quoted(root.toString())));
+    }
+  }
+
+  /**
+   * Marks a {@code .sealift} as this user's choice. Other directories must always be named.
+   *
+   * @return a warning if the choice cannot be saved
+   */
+  public Optional<String> mark(Map<String, String> environment) {
+    Path root = trial.root();
+    try {
+      if (root.endsWith(TrialLayout.DEFAULT)
+          && receipt(environment).filter(Files::exists).isEmpty()) {
+        AtomicFile.writePrivate(root.resolve(MARK), new RandomIdSource().next());
+        Path receipt = receipt(environment).orElseThrow(() -> new IOException("HOME is not set"));
+        Directories.createPrivate(Directories.of(receipt));
+        AtomicFile.writePrivate(receipt, "");
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "cannot note %s in your configuration (%s): name it with --dir or SEALIFT_DIR"
+              .formatted(root, e.getMessage()));
+    }
+  }
+
+  /**
+   * The file in the user's configuration that confirms the random mark at this place. It follows no
+   * link at the directory itself, because a planted link could choose among the user's clusters.
+   */
+  private Optional<Path> receipt(Map<String, String> environment) throws IOException {
+    Path mark = trial.root().resolve(MARK);
+    if (!Files.isRegularFile(mark) || Files.size(mark) > MAX_MARK_BYTES) {
+      return Optional.empty();
+    }
+    String place = Directories.of(trial.root()).toRealPath().toString();
+    String name =
+        Hashes.sha256Hex(
+            (Hashes.sha256Hex(Files.readAllBytes(mark)) + place).getBytes(StandardCharsets.UTF_8));
+    return SavedContexts.directory(environment).map(own -> own.resolve("directories/" + name));
+  }
+
+  /**
+   * Whether the tree contains only stores, which are harmless. They are mounted before the first
+   * start or a restore, and contain no address and no usable key. They must contain no link,
+   * because an agent writes and deletes there.
+   */
+  private boolean hasOnlyStores(Path file) throws IOException {
+    String name = trial.root().relativize(file).toString();
+    boolean isInStore = name.matches("regions/[^/]+/store/.+");
+    if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+      return isInStore && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+    }
+    if (name.matches("regions/[^/]+/store/lost\\+found")) {
+      return true;
+    }
+    if (!isInStore && !name.matches("(regions(/[^/]+(/store)?)?)?")) {
+      return false;
+    }
+    for (Path entry : entries(file)) {
+      if (!hasOnlyStores(entry)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Creates the directory, or closes it to other users. Refuses an open directory of something
+   * else, such as /tmp, and one where other users have put files.
+   */
+  public void makePrivate() throws IOException {
+    Path root = trial.root().toAbsolutePath().normalize();
+    if (Files.isDirectory(root) && Directories.isOpenToOthers(root)) {
+      List<Path> files = entries(root.toRealPath());
+      boolean wasUsed = Files.exists(root.resolve(LOCK)) && !isPlanted(root.resolve(LOCK));
+      if (!wasUsed && !files.stream().allMatch(file -> file.endsWith("regions"))) {
+        throw new IOException(
+            "cannot use %s: other users can read it; run 'chmod 700 %s' or name a new directory"
+                .formatted(root, root));
+      }
+      for (Path file : files) {
+        if (isPlanted(file)) {
+          throw new IOException(
+              "cannot use %s: %s belongs to another user; name a new directory"
+                  .formatted(root, file.getFileName()));
+        }
+      }
+    }
+    try {
+      Directories.createPrivate(root);
+    } catch (FileAlreadyExistsException e) {
+      throw new IOException("cannot use %s: it is not a directory".formatted(root), e);
+    }
+  }
+
+  /** Whether the file belongs to neither root nor the owner of the trial's directory. */
+  private boolean isPlanted(Path file) throws IOException {
+    try {
+      return !isOfRoot(file)
+          && !Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(trial.root()));
+    } catch (NoSuchFileException e) {
+      return false; // A running cluster has renamed it.
+    }
+  }
+
+  /** Lists a directory. The list is empty for a symbolic link. */
+  private static List<Path> entries(Path directory) throws IOException {
+    return Files.isSymbolicLink(directory) ? List.of() : Directories.list(directory);
+  }
+
+  /** Like {@link #tryLock}, but fails if a cluster runs there. */
+  public Closeable lock() throws IOException {
+    return tryLock()
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "cannot use %s: another process runs a cluster there"
+                        .formatted(trial.root().toAbsolutePath().normalize())));
+  }
+
+  /**
+   * Makes the directory private, and locks it until the result is closed or the process ends. Empty
+   * if a cluster runs there.
+   */
+  public Optional<Closeable> tryLock() throws IOException {
+    makePrivate();
+    Path file = trial.root().resolve(LOCK);
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      if (channel.tryLock() != null) {
+        return Optional.of(channel);
+      }
+    } catch (OverlappingFileLockException e) {
+      // The cluster runs in this process.
+    }
+    channel.close();
+    return Optional.empty();
+  }
+}

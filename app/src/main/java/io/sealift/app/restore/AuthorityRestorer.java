@@ -1,0 +1,26 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.layout.BackedUpSiteFiles;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Restores a coordinator's certificate authority, if no {@link SettingsRestorer} covers its
+ * directory.
+ */
+record AuthorityRestorer(Path directory) implements PartRestorer {
+  @Override
+  public String name() {
+    return BackedUpSiteFiles.AUTHORITY;
+  }
+
+  @Override
+  public void restore(RestoreContext run) throws IOException {
+    // A restore with --config finds the authority of a site in the site's part.
+    String part = run.chosen().has(name()) ? name() : BackedUpSiteFiles.SETTINGS;
+    run.report()
+        .restoredFiles(name(), new CertificateRestorer(directory).restore(part, run), directory);
+  }
+}

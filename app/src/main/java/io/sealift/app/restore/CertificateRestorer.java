@@ -1,0 +1,156 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.layout.BackedUpSiteFiles;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.restore.part.OpenedBackup;
+import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.model.ReadableTime;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.authority.CertificateDirectory;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A directory of certificates in a backup, with the authority if it is there. The files' names
+ * begin with {@code tls/}.
+ */
+record CertificateRestorer(Path directory) {
+  private static final String PREFIX = BackedUpSiteFiles.TLS;
+  private static final String AUTHORITIES =
+      PREFIX + CertificateDirectory.AUTHORITY + "/" + RoleCertificate.AUTHORITIES;
+
+  /**
+   * The lifetime of reissued certificates: enough to start the processes, which then renew them.
+   */
+  private static final Duration UNTIL_RENEWAL = Duration.ofDays(1);
+
+  /**
+   * Returns the names of the directories that a backup has, such as {@code ca} and {@code agent}.
+   */
+  static List<String> rolesIn(BackupContents saved) {
+    return saved.files().keySet().stream()
+        .filter(name -> name.matches(PREFIX + "\\w[\\w.-]*/.+"))
+        .map(name -> name.split("/", -1)[1])
+        .distinct()
+        .toList();
+  }
+
+  /** Whether both this directory and the backup have an authority, and the two differ. */
+  boolean hasOtherAuthority(BackupContents saved, Instant now) throws IOException {
+    CertificateDirectory present = new CertificateDirectory(directory, now, UNTIL_RENEWAL);
+    return present.hasAuthority()
+        && saved.files().containsKey(AUTHORITIES)
+        && Collections.disjoint(
+            present.authorities(), Pem.certificates("the backup", saved.text(AUTHORITIES)));
+  }
+
+  /**
+   * Writes the missing files, and renews expired certificates. Returns the number of restored
+   * files. An authority that a newer backup has replaced does not come back: it may be stolen.
+   *
+   * @throws IOException also if files are missing, and the newest backup cannot be read
+   */
+  int restore(String part, RestoreContext run) throws IOException {
+    BackupContents saved = withNewestAuthorities(part, run);
+    CertificateDirectory present = new CertificateDirectory(directory, run.now(), UNTIL_RENEWAL);
+    if (hasOtherAuthority(saved, run.now())) {
+      run.report()
+          .unchanged(
+              part,
+              "%s has another authority than the backup, and was kept; if sites use the saved one, empty this directory and restore again"
+                  .formatted(directory));
+      return 0;
+    }
+    int restored = 0;
+    for (Map.Entry<String, byte[]> entry : new TreeMap<>(saved.files()).entrySet()) {
+      Path file = directory.resolve(entry.getKey().replaceFirst("^" + PREFIX, "")).normalize();
+      if (entry.getKey().startsWith(PREFIX)
+          && file.startsWith(directory.normalize())
+          && !Files.exists(file)) {
+        write(file, entry.getValue());
+        restored++;
+      }
+    }
+    // Surviving certificates may have expired too, and the journal's restore needs them for Kafka.
+    if (present.hasAuthority()) {
+      present.renewAll();
+    }
+    return restored;
+  }
+
+  /** An operator's own certificate may be directly in the directory, which only root can write. */
+  private void write(Path file, byte[] content) throws IOException {
+    if (Directories.of(file).equals(MachineLayout.PACKAGE.certificates())) {
+      MachineLayout.PACKAGE.writeSettings(file, content);
+    } else {
+      Directories.createMissingPrivate(Directories.of(file));
+      AtomicFile.writePrivate(file, content);
+    }
+  }
+
+  /** Returns the chosen backup, or a newer one if the authorities have changed since. */
+  private BackupContents withNewestAuthorities(String part, RestoreContext run) throws IOException {
+    BackupContents saved = run.chosen().part(part);
+    for (Path file : run.newerFiles()) {
+      Optional<OpenedBackup> newer;
+      try {
+        newer = run.openNewer(file);
+      } catch (IOException e) {
+        if (BackedUpSiteFiles.certificatesIn(directory)
+            .keySet()
+            .containsAll(
+                saved.files().keySet().stream().filter(name -> name.startsWith(PREFIX)).toList())) {
+          return saved;
+        }
+        throw new IOException(
+            ("%s cannot be read, and may have a newer authority: move it away, and restore again."
+                    + " If you have replaced the authority since %s, replace it again afterwards")
+                .formatted(file, ReadableTime.withSeconds(run.chosen().at())),
+            e);
+      }
+      BackupContents later =
+          newer.map(backup -> backup.part(part)).orElse(new BackupContents(Map.of()));
+      Set<X509Certificate> trusted = trustedIn(later);
+      if (trusted.isEmpty()) {
+        // The machine had lost its certificates, or was another one.
+        continue;
+      }
+      if (trusted.equals(trustedIn(saved))) {
+        return saved;
+      }
+      run.report()
+          .unchanged(
+              part,
+              "the authority was replaced, so missing certificates come from the backup of "
+                  + ReadableTime.withSeconds(newer.orElseThrow().at()));
+      return later;
+    }
+    return saved;
+  }
+
+  /** Collects the authorities that any role trusts, because a site has no authority directory. */
+  private static Set<X509Certificate> trustedIn(BackupContents saved) throws IOException {
+    Set<X509Certificate> trusted = new HashSet<>();
+    for (String name : saved.files().keySet()) {
+      if (name.endsWith("/" + RoleCertificate.AUTHORITIES) && !saved.text(name).isBlank()) {
+        trusted.addAll(Pem.certificates(name + " in the backup", saved.text(name)));
+      }
+    }
+    return trusted;
+  }
+}

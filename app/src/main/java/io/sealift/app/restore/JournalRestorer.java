@@ -1,0 +1,280 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.restore.part.OpenedBackup;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.access.RemovedRegions;
+import io.sealift.coordinator.account.AccessKeyFile;
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.backup.HeadOfficeBackup;
+import io.sealift.coordinator.backup.JournalRestore;
+import io.sealift.coordinator.backup.JournalSummary;
+import io.sealift.coordinator.backup.JournalTopic;
+import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
+import io.sealift.coordinator.backup.SavedKeyRings;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.Generation;
+import io.sealift.model.RandomIdSource;
+import io.sealift.model.ReadableTime;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.signature.AccessKey;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Restores the journal, and the coordinator's secrets that belong to it. */
+record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConnector kafka)
+    implements PartRestorer {
+  private static final String NAME = HeadOfficeBackup.PART;
+  private static final String SECRETS = HeadOfficeBackup.SECRETS;
+  private static final String ADMINISTRATOR = HeadOfficeBackup.ADMINISTRATOR;
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
+    OpenedBackup backup = run.chosen();
+    BackupContents contents = backup.part(NAME);
+    // A damaged file must end the restore before Kafka's data is set aside.
+    Generation seen = seen();
+    JournalRestore records = new JournalRestore(backup.file().toString(), backup::journal);
+    try (RestoreKafkaConnector.Connection connection = kafka.open(run.replaceJournal())) {
+      JournalTopic journal = new JournalTopic(connection.settings());
+      Optional<JournalTopic.OffsetRange> extent = journal.extent();
+      Optional<JournalSummary> present =
+          !run.replaceJournal() && extent.isPresent() && extent.get().first() == 0
+              ? Optional.of(journal.summary())
+              : Optional.empty();
+      boolean isEmpty = present.isPresent() && present.get().generation().equals(Generation.NONE);
+      if (present.isPresent()
+          && !isEmpty
+          && isWhole(extent.orElseThrow(), present.get(), contents, records.summary())) {
+        if (!present.get().opensWith(sealer(secrets()))) {
+          replaceSecrets(fitting(present.get(), run), run);
+        }
+        keep(present.get(), contents, run);
+        return;
+      }
+      if (journal.hasCoordinators()) {
+        throw CommandFailure.refused(
+            "a coordinator is running: stop all coordinators, and run this command again");
+      }
+      // If the backed-up topic now reads as empty, its file is truncated and takes no records.
+      if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
+        recreate(journal, records.summary());
+      }
+      restoreSecrets(contents, run);
+      restoreBackups(run, true);
+      // If the restore fails from here on, coordinators and backups refuse the journal.
+      JournalHighWaterMark.open(files.journalMark())
+          .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
+      // Write the key first, because a repeated restore keeps an intact journal and adds no key.
+      Account.StoredAccessKey key = newAdministratorKey();
+      try {
+        records.writeTo(journal, seen(), key, run.now());
+      } catch (IOException e) {
+        throw new IOException(
+            "%s; start no coordinator before a restore has succeeded%s"
+                .formatted(
+                    String.valueOf(e.getMessage()).replaceFirst("\\.$", ""),
+                    run.replaceJournal()
+                        ? ""
+                        : "; if Kafka's files are damaged, add --replace-journal"),
+            e);
+      }
+      run.report()
+          .changed(
+              NAME, "restored (backup of %s)".formatted(ReadableTime.withSeconds(backup.at())));
+      run.report().awaitsConfirmation();
+    }
+  }
+
+  /**
+   * Recreates the topics. Configured regions get access at once, added regions after the restore is
+   * confirmed, and removed regions never.
+   */
+  private void recreate(JournalTopic journal, JournalSummary saved)
+      throws IOException, InterruptedException {
+    List<Region> removed = new RemovedRegions(files.removedRegions()).read();
+    journal.recreate(
+        saved.regions().stream().map(Region::region).toList(),
+        saved.regions().stream()
+            .filter(
+                region ->
+                    region.status() == Region.Status.CONFIGURED
+                        && !removed.contains(region.removed()))
+            .map(Region::region)
+            .toList(),
+        replicas);
+  }
+
+  /** Whether the journal in Kafka has all that the backup and this coordinator know. */
+  private boolean isWhole(
+      JournalTopic.OffsetRange extent,
+      JournalSummary present,
+      BackupContents contents,
+      JournalSummary saved)
+      throws IOException, CommandFailure {
+    if (!present.createdAt().equals(saved.createdAt())) {
+      throw CommandFailure.refused(
+          "Kafka holds another journal than the backup%s; to replace it, stop all coordinators and add --replace-journal"
+              .formatted(
+                  present
+                      .createdAt()
+                      .map(at -> ", begun at " + ReadableTime.withSeconds(at))
+                      .orElse("")));
+    }
+    boolean isCut =
+        savedExtent(contents).topicId().equals(extent.topicId())
+            && extent.end() < savedExtent(contents).end();
+    return !isCut
+        && present.generation().compareTo(seen()) >= 0
+        && present.generation().compareTo(saved.generation()) >= 0;
+  }
+
+  private void keep(JournalSummary present, BackupContents contents, RestoreContext run)
+      throws IOException {
+    restoreBackups(run, false);
+    // Restore only missing secrets, so that a key that was removed on purpose stays removed.
+    if (secrets().isEmpty()) {
+      restoreSecrets(contents, run);
+    }
+    if (!Files.exists(files.administrator())) {
+      restoreAdministrator(contents, run);
+    }
+    run.report()
+        .unchanged(NAME, "is intact and was kept; --replace-journal goes back to the backup");
+    if (present.isUnconfirmed()) {
+      run.report().awaitsConfirmation();
+    }
+  }
+
+  /** Returns the chosen or the newest backup, if its secrets open the journal. */
+  private BackupContents fitting(JournalSummary journal, RestoreContext run)
+      throws IOException, CommandFailure {
+    for (OpenedBackup backup : List.of(run.newest(NAME), run.chosen())) {
+      if (journal.opensWith(sealer(HeadOfficeBackup.keysIn(backup.part(NAME).text(SECRETS))))) {
+        return backup.part(NAME);
+      }
+    }
+    throw CommandFailure.refused(
+        "the backup lacks the journal's secrets.key: copy it from another coordinator, or add"
+            + " --replace-journal");
+  }
+
+  /**
+   * Puts the backup's secrets first in the file. The present secrets stay as last lines: a start
+   * without a data directory created them, so they do not open the journal.
+   */
+  private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
+    Directories.createMissingPrivate(files.directory());
+    // Restore this key first, because a repeated restore stops if it finds the right secrets.
+    restoreAdministrator(contents, run);
+    List<String> all =
+        Stream.concat(HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
+            .distinct()
+            .toList();
+    AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
+    run.report().changed(NAME, "restored " + files.secrets());
+  }
+
+  private void restoreAdministrator(BackupContents contents, RestoreContext run)
+      throws IOException {
+    if (contents.files().containsKey(ADMINISTRATOR)) {
+      AtomicFile.writePrivate(files.administrator(), contents.text(ADMINISTRATOR));
+      run.report().changed(NAME, "restored " + files.administrator());
+    }
+  }
+
+  private SecretSealer sealer(List<String> lines) throws IOException {
+    return SecretSealer.of(files.secrets(), lines);
+  }
+
+  private Generation seen() throws IOException {
+    return JournalHighWaterMark.open(files.journalMark()).newest();
+  }
+
+  /** Returns the valid lines of the file. */
+  private List<String> secrets() throws IOException {
+    return Files.exists(files.secrets())
+        ? HeadOfficeBackup.keysIn(Files.readString(files.secrets(), StandardCharsets.ISO_8859_1))
+        : List.of();
+  }
+
+  /**
+   * Appends the backup's secrets to the file. The present first key stays first, because other
+   * coordinators may have only that key.
+   */
+  private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
+    List<String> present = secrets();
+    List<String> all =
+        Stream.concat(present.stream(), HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream())
+            .distinct()
+            .toList();
+    if (!all.equals(present)) {
+      Directories.createMissingPrivate(files.directory());
+      AtomicFile.writePrivate(files.secrets(), String.join("\n", all) + "\n");
+      run.report()
+          .changed(
+              NAME,
+              present.isEmpty()
+                  ? "restored " + files.secrets()
+                  : "added the saved keys to %s; copy this file to all other coordinators"
+                      .formatted(files.secrets()));
+    }
+  }
+
+  private Account.StoredAccessKey newAdministratorKey() throws IOException {
+    AccessKey key = AccessKey.random(new RandomIdSource());
+    String sealed = SecretSealer.open(files.secrets()).seal(key.id(), key.secret());
+    AtomicFile.writePrivate(files.administrator(), AccessKeyFile.lines(key));
+    return new Account.StoredAccessKey(key.id(), sealed, true);
+  }
+
+  private static JournalTopic.OffsetRange savedExtent(BackupContents contents) throws IOException {
+    return PeerJson.read(contents.bytes(HeadOfficeBackup.EXTENT), JournalTopic.OffsetRange.class);
+  }
+
+  /**
+   * Brings back the public recovery key and the backups of the key rings. A successor of the saved
+   * key stays, because the saved one may be stolen. So does an unrelated key, if its journal is
+   * kept.
+   */
+  private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
+    PublicRecoveryKeyFile saved = run.chosen().recovery();
+    if (presentKeys()
+        .filter(
+            own ->
+                (!replacesJournal && !saved.keys().includes(own.current().fingerprint()))
+                    || own.includes(saved.keys().current().fingerprint()))
+        .isEmpty()) {
+      saved.withCheckedAt(Optional.of(run.now())).write(files);
+      run.report().changed(NAME, "restored " + files.recovery());
+    }
+    SavedKeyRings.restore(run.chosen().parts(), files, run.now());
+  }
+
+  private Optional<RecoveryKeys> presentKeys() {
+    try {
+      return PublicRecoveryKeyFile.read(files).map(PublicRecoveryKeyFile::keys);
+    } catch (IOException e) {
+      // A damaged file is replaced like a missing one.
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.broker.BrokerConfig;
+import io.sealift.app.broker.EmbeddedKafka;
+import io.sealift.app.broker.FreePort;
+import io.sealift.app.broker.KafkaOptions;
+import io.sealift.app.layout.TrialDirectoryGuard;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.FailureWithRemedy;
+import io.sealift.net.kafka.KafkaReachability;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.Directories;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Connects a restore to the Kafka that holds the journal. If this machine has the broker, a restore
+ * uses its rights, and runs it in this process while it is stopped.
+ *
+ * @param broker the settings of this machine's broker
+ */
+record RestoreKafkaConnector(
+    KafkaSettings coordinator,
+    Optional<BrokerConfig> broker,
+    Optional<TrialLayout> trial,
+    KafkaOptions options) {
+
+  /** Kafka is available until this is closed. */
+  record Connection(KafkaSettings settings, Closeable end) implements Closeable {
+    @Override
+    public void close() throws IOException {
+      end.close();
+    }
+  }
+
+  /** Connects to Kafka. With {@code replace}, a stopped broker's files are set aside first. */
+  Connection open(boolean replace) throws IOException, CommandFailure {
+
+    KafkaSettings settings = options.applyTo(coordinator, broker.map(BrokerConfig::certificate));
+    if (trial.isPresent() && broker.isPresent()) {
+      Optional<Closeable> lock = new TrialDirectoryGuard(trial.get()).tryLock();
+      if (lock.isPresent()) {
+        // Another program may have taken the port of a stopped trial.
+        BrokerConfig own = broker.get().onPort(FreePort.any());
+        return run(own, replace, settings.at(own.host() + ":" + own.port()), lock.get());
+      }
+    } else if (broker.isPresent() && FreePort.isFree(broker.get().port())) {
+      return reachable(run(broker.get(), replace, settings, () -> {}));
+    }
+    return new Connection(settings, () -> {});
+  }
+
+  /** Checks that the configured host reaches the broker that this process has just started. */
+  private static Connection reachable(Connection own) throws IOException {
+    String servers = own.settings().bootstrapServers();
+    try {
+      String unused = KafkaReachability.ownAddress(servers);
+      return own;
+    } catch (IOException e) {
+      own.close();
+      throw new FailureWithRemedy.IoFailure(
+          "%s does not lead to this machine".formatted(servers),
+          Remedy.restore("if the server has another name or address now", "--host", "NEW"),
+          e);
+    }
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
+  private static Connection run(
+      BrokerConfig own, boolean replace, KafkaSettings settings, Closeable lock)
+      throws IOException, CommandFailure {
+    boolean started = false;
+    try {
+      Directories.createMissingPrivate(own.data());
+      if (replace) {
+        EmbeddedKafka.setAside(own.data());
+      }
+      EmbeddedKafka kafka = own.start();
+      started = true;
+      return new Connection(
+          settings,
+          () -> {
+            try (lock) {
+              kafka.close();
+              Directories.syncAll(own.data());
+            }
+          });
+    } catch (RuntimeException e) {
+      throw new FailureWithRemedy.IoFailure(
+          "cannot start Kafka in %s (%s)".formatted(own.data(), e.getMessage()),
+          Remedy.restore("if its files are damaged", "--replace-journal"),
+          e);
+    } finally {
+      if (!started) {
+        lock.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package io.sealift.app.restore;
+
+import io.sealift.app.layout.BackedUpSiteFiles;
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.app.layout.Role;
+import io.sealift.app.layout.SystemdServices;
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.security.authority.RoleCertificate;
+import io.sealift.security.signature.Hashes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The settings and certificates of a machine's roles, with the authority if it is here. */
+record SettingsRestorer(MachineLayout layout, String name) implements PartRestorer {
+  static SettingsRestorer of(TrialLayout trial, RegionId region) {
+    return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
+  }
+
+  /** A file of the package counts as missing until its role is configured. */
+  @Override
+  public void restore(RestoreContext run) throws IOException, CommandFailure {
+    BackupContents saved = run.chosen().part(name);
+    requireOwn(saved);
+    Collection<Path> configured = BackedUpSiteFiles.settingsOf(layout);
+    layout.createDirectories(List.of());
+    layout.createCertificateDirectories(CertificateRestorer.rolesIn(saved));
+    int restored = new CertificateRestorer(layout.certificates()).restore(name, run);
+
+    for (Path file :
+        Stream.concat(Stream.of(layout.s3Credentials()), Role.filesIn(directory()).stream())
+            .toList()) {
+      String text = saved.text(String.valueOf(file.getFileName()));
+      if (!text.isEmpty() && !configured.contains(file)) {
+        layout.writeSettings(
+            file, canMove() ? layout.rewritePaths(agentSettings(saved), text) : text);
+        restored++;
+      }
+    }
+    new SystemdServices(layout).allowDirectories();
+    run.report().restoredFiles(name(), restored, directory());
+  }
+
+  /**
+   * Refuses to add the files of the head office to another machine, because they have the
+   * authority's key. A machine that was set up again lacks no file, so its other parts are
+   * restored.
+   */
+  private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
+    if (Role.configuredIn(directory()).isEmpty()) {
+      if (!canMove()) {
+        layout.requireOwnPaths(agentSettings(saved), "the settings of the backup");
+      }
+      return;
+    }
+    BackupContents own = BackedUpSiteFiles.contentsOf(layout);
+    if (Collections.disjoint(marks(saved), marks(own))
+        && !own.files().keySet().containsAll(saved.files().keySet())) {
+      throw CommandFailure.refused(
+          "the backup is of the head office, but %s seems to be of another machine; to make this machine the head office, first move its settings and certificates away"
+              .formatted(directory()));
+    }
+  }
+
+  /**
+   * Whether the site may be restored to another directory. Only a trial may, as it has no services.
+   */
+  private boolean canMove() {
+    return name.startsWith(BackedUpSiteFiles.OF_TRIAL);
+  }
+
+  private String agentSettings(BackupContents saved) {
+    return saved.text(String.valueOf(Role.AGENT.fileIn(directory()).getFileName()));
+  }
+
+  /**
+   * Returns hashes of the files that identify a machine. Authorities and S3 credentials are left
+   * out, because machines share them.
+   */
+  private List<String> marks(BackupContents contents) {
+    return contents.files().keySet().stream()
+        .filter(
+            file ->
+                !file.endsWith(RoleCertificate.AUTHORITIES)
+                    && !layout.s3Credentials().endsWith(file))
+        .map(file -> Hashes.sha256Hex(contents.bytes(file)))
+        .toList();
+  }
+
+  Path directory() {
+    return layout.settings();
+  }
+}

@@ -1,0 +1,54 @@
+package io.sealift.app.restore.part;
+
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The inputs and the report of one restore.
+ *
+ * @param replaceJournal whether an intact journal is replaced, too
+ */
+public record RestoreContext(
+    OpenedBackup chosen, boolean replaceJournal, Instant now, RestoreReport report) {
+  /** Returns the files that follow the chosen one in its directory, the newest first. */
+  public List<Path> newerFiles() throws IOException {
+    List<Path> all = ActingUser.asRoot(new BackupDirectory(Directories.of(chosen.file()))::files);
+    return all.subList(0, Math.max(0, all.indexOf(chosen.file().toAbsolutePath())));
+  }
+
+  /**
+   * Opens one of the {@link #newerFiles}. Empty if it is of another cluster, or only has a newer
+   * name.
+   *
+   * @throws IOException also if it is damaged, or needs another recovery key
+   */
+  public Optional<OpenedBackup> openNewer(Path file) throws IOException {
+    SealedBackup.Label label = ActingUser.asRoot(() -> SealedBackup.read(file)).label();
+    return label.series().equals(chosen.sealed().label().series())
+            && !label.at().isBefore(chosen.at())
+        ? Optional.of(ActingUser.asRoot(() -> OpenedBackup.of(file, chosen.key())))
+        : Optional.empty();
+  }
+
+  /** Returns the newest backup that opens, and reports the skipped ones for this part. */
+  public OpenedBackup newest(String part) throws IOException {
+    for (Path file : newerFiles()) {
+      try {
+        Optional<OpenedBackup> newer = openNewer(file);
+        if (newer.isPresent()) {
+          return newer.get();
+        }
+      } catch (IOException e) {
+        report.unchanged(part, "skipped " + e.getMessage());
+      }
+    }
+    return chosen;
+  }
+}

@@ -1,0 +1,123 @@
+package io.sealift.app.restore.part;
+
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.runtime.file.DataFormat;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Prints what a restore did to each part. Confined to one thread. */
+public final class RestoreReport {
+  private final CommandOutput printout;
+  private final PrintWriter err;
+  private final Map<String, List<Object>> result = new LinkedHashMap<>();
+  private boolean changed;
+  private ExitCode exitCode = ExitCode.DONE;
+  private boolean needsConfirmation;
+
+  private record Outcome(String part, boolean changed, String text) {}
+
+  private record Failure(String part, String text) {}
+
+  /** Work on one part. */
+  @FunctionalInterface
+  public interface RestoreStep {
+    void run() throws IOException, InterruptedException, CommandFailure;
+  }
+
+  public RestoreReport(CommandOutput printout, PrintWriter err) {
+    this.printout = printout;
+    this.err = err;
+  }
+
+  /**
+   * Restores one part, and records a failure so that the other parts can continue.
+   *
+   * @throws IOException if this release cannot read the data format, which ends the whole restore
+   */
+  public void attempt(String part, RestoreStep work) throws IOException, InterruptedException {
+    try {
+      work.run();
+    } catch (IOException | UncheckedIOException e) {
+      DataFormat.rethrowRefusal(e);
+      if (Thread.interrupted()) {
+        throw (InterruptedException) new InterruptedException().initCause(e);
+      }
+      failed(part, ExitCode.FAILED, CommandErrorHandler.message(e, printout.program()));
+    } catch (CommandFailure e) {
+      failed(part, e.exitCode(), CommandErrorHandler.message(e, printout.program()));
+    }
+  }
+
+  public void changed(String part, String text) {
+    changed = true;
+    say(part, true, text);
+  }
+
+  public void unchanged(String part, String text) {
+    say(part, false, text);
+  }
+
+  /** Tells how many missing files of a directory came back. */
+  public void restoredFiles(String part, int count, Path directory) {
+    if (count == 0) {
+      unchanged(part, "nothing is missing");
+    } else {
+      changed(part, "restored %d files in %s".formatted(count, directory));
+    }
+  }
+
+  public void failed(String part, ExitCode code, String text) {
+    exitCode = code;
+    add("problems", new Failure(part, text));
+    CommandErrorHandler.print(err, part + ": " + text);
+  }
+
+  private void add(String field, Object item) {
+    result.computeIfAbsent(field, any -> new ArrayList<>()).add(item);
+  }
+
+  private void say(String part, boolean isChange, String text) {
+    add("parts", new Outcome(part, isChange, text));
+    printout.line(part + ": " + text);
+  }
+
+  /** Notes that the journal is a restored one, which an administrator must confirm. */
+  public void awaitsConfirmation() {
+    needsConfirmation = true;
+  }
+
+  public boolean needsConfirmation() {
+    return needsConfirmation;
+  }
+
+  public boolean hasChanged() {
+    return changed;
+  }
+
+  public boolean hasFailed() {
+    return exitCode != ExitCode.DONE;
+  }
+
+  /** Prints the next steps, and returns the exit code. */
+  public ExitCode end(List<String> next) {
+    if (!next.isEmpty()) {
+      printout.line("");
+      printout.line("Next:");
+    }
+    for (String step : next) {
+      add("next", step);
+      printout.line("  " + step);
+    }
+    printout.result(result);
+    return exitCode;
+  }
+}

@@ -1,0 +1,241 @@
+package io.sealift.app.run;
+
+import io.sealift.agent.RegionAgentConfig;
+import io.sealift.agent.RegionAgentSettings;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyRingCopy;
+import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.KeySettings;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.s3.BucketSettings;
+import io.sealift.app.layout.StoreAndKeySettings;
+import io.sealift.app.restore.part.PartRestorer;
+import io.sealift.app.restore.part.RestoreContext;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.coordinator.backup.SavedKeyRings;
+import io.sealift.model.ClusterId;
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.PinnedRecoveryKey;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.runtime.config.ConfigException;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Restores the key ring of a region, with its passwords.
+ *
+ * @param store the store's directory, which identifies the cluster; unused if there is a bucket
+ */
+public record KeyRingRestorer(
+    RegionId region, KeySettings keys, Path store, Optional<BucketSettings> bucket)
+    implements PartRestorer {
+  private static final long STORE_SECONDS = 10;
+
+  /**
+   * Returns the key ring of the agent that has these settings.
+   *
+   * @throws ConfigException if the agent's settings are missing or invalid
+   */
+  public static KeyRingRestorer ofAgent(Optional<Path> file, Map<String, String> environment)
+      throws ConfigException {
+    RegionAgentSettings agent =
+        RegionAgentConfig.of(RegionAgentConfig.readWithAnyCertificate(file, environment));
+    return new KeyRingRestorer(
+        agent.region(), agent.keys(), agent.storeDirectory(), agent.bucket());
+  }
+
+  /** Returns the key ring of an agent with these settings and directories. */
+  public static KeyRingRestorer of(
+      RegionId region, StoreAndKeySettings settings, Path ring, Path store) {
+    return new KeyRingRestorer(region, settings.keys(ring), store, settings.bucket());
+  }
+
+  private StoreLocation location() throws IOException {
+    try {
+      return RegionAgentSettings.storeLocation(store, bucket);
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private KeyRingLocation place(StoreLocation location) {
+    return KeyRingLocation.of(keys, location::sharedFiles);
+  }
+
+  @Override
+  public String name() {
+    return SavedKeyRings.PREFIX + region;
+  }
+
+  /** Whether a failure is one of Vault or a bucket, which says nothing about the key ring. */
+  public static boolean isOutage(IOException failure) {
+    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> cause instanceof KmsException keys && keys.isOutage());
+  }
+
+  /** Whether there is a readable ring of the region. Throws only in an outage. */
+  public boolean opens() throws IOException {
+    try {
+      return ring().isPresent();
+    } catch (IOException e) {
+      if (isOutage(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /**
+   * Whether there is a ring with this id.
+   *
+   * @throws IOException if a ring does not open, or its bucket does not answer
+   */
+  public boolean hasRing(String ringId) throws IOException {
+    return ring().filter(ring -> ring.ringId().value().equals(ringId)).isPresent();
+  }
+
+  private Optional<KeyRingCopy> ring() throws IOException {
+    try (StoreLocation location = location()) {
+      return KeyRingCopy.find(place(location)).filter(ring -> ring.region().equals(region));
+    }
+  }
+
+  /** Whether the store has this id. */
+  public boolean hasStore(String storeId) throws IOException {
+    return identity().filter(found -> found.storeId().value().equals(storeId)).isPresent();
+  }
+
+  private Optional<StoreIdentity> identity() throws IOException {
+    try (StoreLocation location = location()) {
+      return location.identity();
+    } catch (StoreException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the store's cluster, if its marker names one. A store that is damaged or hangs must not
+   * prevent the restore of its keys.
+   */
+  public Set<String> cluster() throws IOException, InterruptedException {
+    FutureTask<Optional<ClusterId>> read =
+        new FutureTask<>(() -> identity().flatMap(StoreIdentity::clusterId));
+    Thread reader = new Thread(read, "store-marker");
+    reader.setDaemon(true);
+    reader.start();
+    try {
+      return read.get(STORE_SECONDS, TimeUnit.SECONDS)
+          .map(id -> Set.of(id.value()))
+          .orElse(Set.of());
+    } catch (ExecutionException | TimeoutException e) {
+      DataFormat.rethrowRefusal(e);
+      return Set.of();
+    }
+  }
+
+  /**
+   * Merges the keys of the chosen and the newest backup into the ring, because the store may
+   * contain images that are newer than the chosen backup.
+   */
+  @Override
+  public void restore(RestoreContext run) throws IOException, InterruptedException, CommandFailure {
+    String saved = run.chosen().part(name()).text(SavedKeyRings.CLUSTER);
+    if (!saved.isEmpty() && cluster().stream().anyMatch(own -> !own.equals(saved))) {
+      throw CommandFailure.refused(
+          "%s belongs to another cluster than the store of region %s"
+              .formatted(run.chosen().file(), region));
+    }
+    List<BackupContents> rings =
+        Stream.concat(
+                run.newest(name()).keyRing(name()).stream(), run.chosen().keyRing(name()).stream())
+            .toList();
+    if (rings.isEmpty() && !opens()) {
+      throw CommandFailure.notFound("the backup does not have this key ring; use a newer one");
+    }
+    if (!merge(rings, false, change -> run.report().changed(name(), change))) {
+      run.report()
+          .unchanged(
+              name(),
+              rings.isEmpty()
+                  ? "has no backup, and was kept"
+                  : "the backup has nothing that it lacks; sealift status shows whether it is"
+                      + " outdated");
+    }
+    // The journal's restore has given the coordinator this recovery key, or kept a successor.
+    if (run.report().needsConfirmation()) {
+      PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
+    }
+  }
+
+  /**
+   * Merges the key ring that a join has delivered. New data then gets new key versions.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
+   * @throws IOException if the ring belongs to another region
+   */
+  public void takeOver(BackupContents ring, Consumer<String> changes)
+      throws IOException, CommandFailure {
+    boolean unused = merge(List.of(ring), true, changes);
+  }
+
+  /**
+   * Merges backed-up rings into the region's key ring, and returns whether it has changed.
+   *
+   * @param rings the newest first, because it knows which keys were destroyed. The last one decides
+   *     which ring is restored
+   */
+  private boolean merge(
+      List<BackupContents> rings, boolean retiresVersions, Consumer<String> changes)
+      throws IOException, CommandFailure {
+    boolean hasChanged = false;
+    try (StoreLocation location = location()) {
+      KeyRingLocation place = place(location);
+      for (KeyRingCopy copy : copies(rings, place)) {
+        Directories.createMissingPrivate(keys.directory());
+        KeyRingCopy.RestoreResult restored = copy.restoreTo(place, Instant.now());
+        restored.changes().forEach(changes);
+        hasChanged |= !restored.changes().isEmpty();
+        if (!restored.problems().isEmpty()) {
+          throw CommandFailure.refused(String.join("; ", restored.problems()));
+        }
+        if (retiresVersions) {
+          copy.retireVersions(place);
+        }
+      }
+    }
+    return hasChanged;
+  }
+
+  private List<KeyRingCopy> copies(List<BackupContents> rings, KeyRingLocation place)
+      throws IOException {
+    List<KeyRingCopy> copies = new ArrayList<>();
+    for (BackupContents ring : rings) {
+      KeyRingCopy copy = KeyRingCopy.of(ring.files(), place);
+      if (!copy.region().equals(region)) {
+        throw new IOException(
+            "the backup has the key ring of region %s, not of %s".formatted(copy.region(), region));
+      }
+      copies.removeIf(
+          newer -> !newer.ringId().equals(copy.ringId()) || newer.state().equals(copy.state()));
+      copies.add(copy);
+    }
+    return copies;
+  }
+}

@@ -1,0 +1,135 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.layout.SettingsFile;
+import io.sealift.app.layout.StoreAndKeySettings;
+import io.sealift.app.run.KeyRingRestorer;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.model.AgentId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.SiteApi.JoinStatusJson;
+import io.sealift.protocol.api.StoreJson;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks that a joining machine has the store and the keys of its region.
+ *
+ * @param status the coordinator's answer to the token
+ * @param force whether the user says that they are lost
+ * @param getsRing whether the join line brings the key ring
+ */
+record JoinPreconditions(
+    SettingsFile agent, JoinStatusJson status, boolean force, boolean getsRing) {
+  /**
+   * Returns {@code store} and {@code key-ring} if the region has them, and this machine does not.
+   * Refuses that without --force.
+   */
+  List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
+    requireRoom(settings);
+    Path ring = Path.of(agent.get(SettingsFile.KEY_RING));
+    KeyRingRestorer own =
+        KeyRingRestorer.of(region(), settings, ring, Path.of(agent.get(SettingsFile.STORE)));
+    Map<String, String> lost = new LinkedHashMap<>();
+    if (status.storeId().isPresent() && !own.hasStore(status.storeId().get().value())) {
+      requireNoBucket(own.store());
+      lost.put("store", notMounted(own.store(), "store"));
+    }
+    if (status.keyRingId().isPresent() && !getsRing && !hasRing(own)) {
+      lost.put("key-ring", notMounted(ring, "key-ring"));
+    }
+    if (!lost.isEmpty() && !mayBeLost()) {
+      throw CommandFailure.refused(String.join("\n", lost.values()));
+    }
+    return List.copyOf(lost.keySet());
+  }
+
+  private void requireRoom(StoreAndKeySettings settings) throws IOException, CommandFailure {
+    String own = agent.get(SettingsFile.AGENT_ID);
+    List<AgentId> others =
+        status.agents().stream()
+            .map(AgentJson::agentId)
+            .filter(id -> !id.value().equals(own))
+            .toList();
+    Optional<String> single = status.store().flatMap(StoreJson::singleAgentReason);
+    if (!others.isEmpty() && single.isPresent()) {
+      throw CommandFailure.refused(
+          "region %s can have only one agent: %s; agent %s runs already"
+              .formatted(region(), single.get(), others.get(0)));
+    }
+    boolean usesVault =
+        status.keyProtection().filter(keys -> keys.kind().is(KeyProtection.Kind.VAULT)).isPresent();
+    if (usesVault && !settings.hasVault()) {
+      throw CommandFailure.refused(
+          "region %s uses Vault: add its keys.vault.* settings with --set".formatted(region()));
+    }
+    if (!usesVault && settings.hasVault() && agent.isNew() && isInUse()) {
+      throw CommandFailure.refused(
+          "region %s does not use Vault: set up Vault for its running agents first"
+              .formatted(region()));
+    }
+  }
+
+  /** Refuses the wrong store with advice for S3, if this machine or the region uses a bucket. */
+  private void requireNoBucket(Path directory) throws IOException, CommandFailure {
+    String url = agent.get(StoreAndKeySettings.URL);
+    if (!mayBeLost()
+        && (!url.isEmpty()
+            || status.store().filter(store -> store.kind().is(StoreStatus.Kind.S3)).isPresent())) {
+      throw CommandFailure.refused(
+          "%s is not the store of region %s: give --store %s, on the region's own server%s"
+              .formatted(
+                  url.isEmpty() ? directory : url,
+                  region(),
+                  status
+                      .store()
+                      .flatMap(StoreJson::location)
+                      .filter(UntrustedText::isWord)
+                      .orElse("with its store"),
+                  ifLost()));
+    }
+  }
+
+  private String notMounted(Path directory, String part) {
+    return "%s is not the %s of region %s, which all its agents share: mount it there, or name it with --%s%s"
+        .formatted(directory, part.replace('-', ' '), region(), part, ifLost());
+  }
+
+  /** A ring that does not open counts as lost only with --force. */
+  private boolean hasRing(KeyRingRestorer own) throws CommandFailure {
+    try {
+      return own.hasRing(status.keyRingId().orElseThrow().value());
+    } catch (IOException e) {
+      if (mayBeLost() && !KeyRingRestorer.isOutage(e)) {
+        return false;
+      }
+      throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private RegionId region() {
+    return status.region();
+  }
+
+  private boolean isInUse() {
+    return !status.agents().isEmpty();
+  }
+
+  private boolean mayBeLost() {
+    return force && !isInUse();
+  }
+
+  private String ifLost() {
+    return isInUse()
+        ? ""
+        : "; if it is lost, add --force; to get the keys from the backup, use the line of 'sealift region add %s --recovery-key KEYFILE', with --replace if the whole disk is lost"
+            .formatted(region());
+  }
+}

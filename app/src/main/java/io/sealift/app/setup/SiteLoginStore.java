@@ -1,0 +1,185 @@
+package io.sealift.app.setup;
+
+import io.sealift.app.layout.MachineLayout;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.ClusterFinder;
+import io.sealift.client.SavedContexts;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteClient;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.model.AccountId;
+import io.sealift.model.RandomIdSource;
+import io.sealift.protocol.api.SiteApi;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.RootPathChecks;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.security.authority.JoinToken;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.tls.Pem;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * The login that {@code join} saves for its user. Nothing of it is in the site's directories,
+ * because the agent can read and change those.
+ *
+ * @param authorities the user's own copy of the cluster's certificates. Its name identifies the
+ *     site, so it also shows which saved login came from a join
+ */
+record SiteLoginStore(
+    Map<String, String> environment, String region, Path authorities, Consumer<String> lines) {
+  private static final int NAME_CHARACTERS = 12;
+  private static final Duration SITE_TIMEOUT = Duration.ofSeconds(20);
+
+  /**
+   * Locates the login's files, and writes nothing. Refuses a directory that another user, such as
+   * the agent's, could change.
+   */
+  static SiteLoginStore of(
+      Map<String, String> environment, MachineLayout layout, String region, Consumer<String> lines)
+      throws IOException, CommandFailure {
+    Path directory =
+        SavedContexts.directory(environment)
+            .orElseThrow(
+                () ->
+                    CommandFailure.usage(
+                        "HOME is not set: set it, because 'join' saves a login there"))
+            .resolve("joined")
+            .toAbsolutePath();
+    RootPathChecks.requireOnlyRoot(directory, "HOME", "use sudo -H or sudo -i");
+    String site = Hashes.sha256Hex(layout.settings().toString().getBytes(StandardCharsets.UTF_8));
+    return new SiteLoginStore(
+        environment,
+        region,
+        directory.resolve("%s-%s.pem".formatted(region, site.substring(0, NAME_CHARACTERS))),
+        lines);
+  }
+
+  /** Saves a new secret before the token is used, so that an interrupted join can be repeated. */
+  SiteApi.JoiningLogin prepare(JoinToken token) throws IOException, CommandFailure {
+    Optional<String> earlier = saved().map(AccessKey::id);
+    String start = token.id() + " ";
+    if (!Files.exists(pending()) || !Files.readString(pending()).startsWith(start)) {
+      Directories.createPrivate(Directories.of(authorities));
+      AtomicFile.writePrivate(pending(), start + AccessKey.random(new RandomIdSource()).secret());
+    }
+    return new SiteApi.JoiningLogin(Files.readString(pending()).substring(start.length()), earlier);
+  }
+
+  /**
+   * Saves the login, and leaves all others as they are.
+   *
+   * @param granted the server's id, with the secret of {@link #prepare}
+   */
+  ClientSettings save(URI server, List<X509Certificate> trusted, AccessKey granted)
+      throws IOException, CommandFailure {
+    Optional<AccessKey> earlier = saved();
+    AccessKey key = earlier.filter(old -> old.id().equals(granted.id())).orElse(granted);
+    AtomicFile.writePrivate(authorities, Pem.of(trusted));
+    ClientSettings settings = write(server, key);
+    Files.deleteIfExists(pending());
+    earlier
+        .filter(old -> !old.equals(key))
+        .ifPresent(
+            old ->
+                lines.accept(
+                    "A new access key replaces %s from the earlier join. Repeat each 'image follow' that uses it."
+                        .formatted(old.id())));
+    return settings;
+  }
+
+  /** Gives the login the server's new address, if this user has one. */
+  void move(URI server) throws IOException, CommandFailure {
+    Optional<AccessKey> key = saved();
+    if (key.isPresent()) {
+      ClientSettings unused = write(server, key.get());
+    }
+  }
+
+  void describe(AccountId account) throws CommandFailure {
+    String name = context();
+    lines.accept(
+        "You can pull the images of account %s in %s. Saved as context '%s'."
+            .formatted(account, region, name));
+    Optional<String> other =
+        SavedContexts.of(environment).current().filter(current -> !current.equals(name));
+    new ClusterFinder(environment)
+        .overrideWarning(name)
+        .or(
+            () ->
+                other.map(
+                    current ->
+                        "Here, commands still use context '%s', unless you add --context %s."
+                            .formatted(current, name)))
+        .ifPresent(lines);
+  }
+
+  /** Waits until the site accepts the key, and saves its address. Then no head office is needed. */
+  void awaitSite(ClientSettings settings) throws InterruptedException {
+    SiteRequestRouter sites =
+        new SiteRequestRouter(
+            new ApiClient(settings, Duration.ZERO).withProxyOf(environment),
+            environment,
+            UserMessages.to(line -> {}));
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, SITE_TIMEOUT);
+    while (true) {
+      try {
+        String unused = sites.askOnlySite(region, SiteClient::check);
+        return;
+      } catch (IOException e) {
+        if (retries.isOver()) {
+          lines.accept("warning: the login does not work at this site yet: " + e.getMessage());
+          return;
+        }
+        retries.pause();
+      }
+    }
+  }
+
+  /** The region's name, with a number if another login has that name. */
+  String context() throws CommandFailure {
+    Map<String, Map<String, String>> all = SavedContexts.of(environment).all();
+    String free = region;
+    for (int number = 2; all.containsKey(free); number++) {
+      free = region + "-" + number;
+    }
+    return all.entrySet().stream()
+        .filter(saved -> saved.getKey().matches(Pattern.quote(region) + "(-[0-9]+)?"))
+        .filter(
+            saved ->
+                authorities.toString().equals(saved.getValue().get(ClientSettings.AUTHORITIES)))
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(free);
+  }
+
+  private Optional<AccessKey> saved() throws CommandFailure {
+    Map<String, String> variables = SavedContexts.of(environment).all().get(context());
+    return variables == null ? Optional.empty() : Optional.of(ClientSettings.accessKey(variables));
+  }
+
+  private ClientSettings write(URI server, AccessKey key) throws IOException, CommandFailure {
+    ClientSettings settings = new ClientSettings(server, key, Optional.of(authorities));
+    SavedContexts.of(environment).saveWithoutSwitching(context(), settings);
+    return settings;
+  }
+
+  private Path pending() {
+    return Path.of(authorities + ".pending");
+  }
+}

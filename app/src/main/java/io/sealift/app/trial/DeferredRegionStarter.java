@@ -1,0 +1,145 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.layout.StoreAndKeySettings;
+import io.sealift.model.FailureException;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Starts the agents of a region as soon as its S3 server and its Vault work. An agent would wait
+ * for them by itself, but would hold up the start of the whole cluster. Thread-safe.
+ */
+final class DeferredRegionStarter implements AutoCloseable {
+  private static final int STOP_SECONDS = 10;
+  private static final int QUIET_SECONDS = 10;
+
+  private final Set<RegionId> waiting = ConcurrentHashMap.newKeySet();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(task -> new Thread(task, "region-start"));
+  private final Consumer<String> notices;
+  private final BiConsumer<RegionId, String> failures;
+
+  /** A region, and the start of each of its agents. */
+  record RegionStart(RegionId region, StoreAndKeySettings settings, List<Runnable> agents) {}
+
+  /**
+   * Creates an empty set of waiting regions.
+   *
+   * @param notices receives a line when a wait begins, ends, or gets another reason
+   * @param failures receives a region and the reason if waiting does not help
+   */
+  DeferredRegionStarter(Consumer<String> notices, BiConsumer<RegionId, String> failures) {
+    this.notices = notices;
+    this.failures = failures;
+  }
+
+  Set<RegionId> regions() {
+    return Set.copyOf(waiting);
+  }
+
+  /**
+   * Tries the region's servers. If one fails, this object keeps trying and starts the agents later.
+   */
+  boolean canStartNow(RegionStart start) {
+    Future<?> notice =
+        threads.submit(
+            () -> {
+              TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+              notices.accept("waiting for the servers of region " + start.region());
+              return true;
+            });
+    try {
+      Optional<String> problem = serverProblem(start);
+      if (problem.isPresent()) {
+        waiting.add(start.region());
+        report(start, problem.get());
+        threads.execute(() -> startLater(start, problem));
+      }
+      return problem.isEmpty();
+    } catch (IOException e) {
+      giveUp(start, e);
+      return false;
+    } finally {
+      notice.cancel(true);
+    }
+  }
+
+  private void report(RegionStart start, String problem) {
+    notices.accept(
+        "region %s has no agent yet: %s; trying again".formatted(start.region(), problem));
+  }
+
+  /**
+   * Describes a failure of the region's S3 server or Vault, which a retry may overcome.
+   *
+   * @throws IOException if the settings do not allow the region's number of agents
+   */
+  private static Optional<String> serverProblem(RegionStart start) throws IOException {
+    try {
+      start.settings().check(start.region(), start.agents().size());
+      return Optional.empty();
+    } catch (IOException e) {
+      if (e.getCause() instanceof FailureException) {
+        return Optional.of(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  @SuppressWarnings("checkstyle:IllegalCatch") // No caller could report a failed start.
+  private void startLater(RegionStart start, Optional<String> firstProblem) {
+    try {
+      RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE);
+      for (Optional<String> problem = firstProblem;
+          problem.isPresent() && !threads.isShutdown(); ) {
+        retries.pause();
+        String before = problem.get();
+        problem = serverProblem(start);
+        problem
+            .filter(text -> !text.equals(before) && !threads.isShutdown())
+            .ifPresent(text -> report(start, text));
+      }
+      if (!threads.isShutdown()) {
+        notices.accept(
+            "the servers of region %s work; starting its agents".formatted(start.region()));
+        // Start the agents on this thread, so that close() can interrupt their start.
+        start.agents().forEach(Runnable::run);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | RuntimeException | Error e) {
+      giveUp(start, e);
+    } finally {
+      waiting.remove(start.region());
+    }
+  }
+
+  private void giveUp(RegionStart start, Throwable problem) {
+    if (!threads.isShutdown()) {
+      failures.accept(start.region(), problem.getMessage() + "; correct this, and start again");
+    }
+  }
+
+  /** Interrupts all waits and starts, and gives them ten seconds to end. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    try {
+      threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

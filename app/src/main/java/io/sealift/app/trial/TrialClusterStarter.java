@@ -1,0 +1,127 @@
+package io.sealift.app.trial;
+
+import io.sealift.app.layout.TrialLayout;
+import io.sealift.app.run.ForegroundRunner;
+import io.sealift.cli.argument.RegionNameParser;
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.client.ApiClient;
+import io.sealift.client.ClusterStatusLock;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.SavedSites;
+import io.sealift.coordinator.problem.ProblemCode;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RegionApi;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a cluster in this process for a command, and waits until every region has its agents. */
+final class TrialClusterStarter {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TrialClusterStarter.class);
+  private static final int UNAUTHORIZED = 401;
+
+  private static final List<String> DEFAULT_REGIONS = List.of("north", "south", "west");
+
+  private TrialClusterStarter() {}
+
+  /** Returns the named regions, else the existing ones, else three for a new directory. */
+  static List<RegionId> regions(TrialLayout layout, List<String> named)
+      throws IOException, CommandFailure {
+    List<RegionId> regions = new ArrayList<>(named.isEmpty() ? layout.regions() : List.of());
+    for (String name : named.isEmpty() && regions.isEmpty() ? DEFAULT_REGIONS : named) {
+      regions.add(RegionNameParser.parse("--regions", name));
+    }
+    return regions;
+  }
+
+  /** Prints lines about the cluster, and logs them. */
+  static Consumer<String> notices(PrintWriter err) {
+    return notice -> {
+      LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
+      err.println("sealift: " + notice);
+      err.flush();
+    };
+  }
+
+  /** Starts the cluster. Problems of a region are printed as lines, then and later. */
+  static TrialCluster start(
+      TrialSettings settings,
+      Map<String, String> environment,
+      Optional<TrialLogin> login,
+      CommandHints program,
+      PrintWriter err)
+      throws IOException, InterruptedException, CommandFailure {
+    try (ClusterStatusLock starting = ClusterStatusLock.starting(settings.layout().root())) {
+      Path logs = settings.layout().logs();
+      System.setProperty("sealift.logs", logs.toString());
+      Runnable onLocked =
+          () -> {
+            ForegroundRunner.prepare("logback-cluster.xml");
+            starting.set();
+            login.ifPresent(TrialLogin::begin);
+          };
+      TrialCluster cluster = TrialCluster.start(settings, environment, onLocked, notices(err));
+      boolean complete = false;
+      try {
+        login.ifPresent(own -> own.complete(cluster.login(), cluster.endpoint()));
+        awaitRegions(
+            cluster, login.isPresent() ? Optional.of(environment) : Optional.empty(), program, err);
+        cluster.sync();
+        complete = true;
+        return cluster;
+      } finally {
+        if (!complete) {
+          cluster.close();
+        }
+      }
+    } catch (TimeoutException e) {
+      throw CommandFailure.failed(
+          "cannot start: %s; see %s".formatted(e.getMessage(), settings.layout().logs()), e);
+    }
+  }
+
+  /**
+   * Waits for all agents, and warns of unknown stores. With a user's environment, also saves the
+   * sites' addresses for that user.
+   */
+  private static void awaitRegions(
+      TrialCluster cluster,
+      Optional<Map<String, String>> user,
+      CommandHints program,
+      PrintWriter err)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      cluster.awaitAgents();
+      if (user.isPresent()) {
+        var unused =
+            new SavedSites(new ApiClient(cluster.login(), TrialCluster.TIMEOUT), user.get())
+                .refresh();
+      }
+      for (Problem problem : cluster.client().call(RegionApi.LIST_PROBLEMS).problems()) {
+        if (problem.code().equals(ProblemCode.STORE_UNKNOWN.name())) {
+          err.println("sealift: " + problem.message() + ". " + problem.detail().orElse(""));
+          problem.remedy().ifPresent(remedy -> err.println("sealift: " + program.hint(remedy)));
+        }
+      }
+    } catch (RestFailure e) {
+      if (e.status() != UNAUTHORIZED) {
+        throw e;
+      }
+      // Another access key may have replaced this one on purpose.
+      err.println(
+          "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
+              .formatted(cluster.administratorKeyFile()));
+    }
+    err.flush();
+  }
+}

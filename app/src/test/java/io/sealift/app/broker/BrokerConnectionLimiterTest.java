@@ -1,0 +1,113 @@
+package io.sealift.app.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BrokerConnectionLimiterTest {
+  private final Path file;
+  private final Selector selector = Selector.open();
+  private final ServerSocketChannel server =
+      ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  private final List<AutoCloseable> open = new ArrayList<>(List.of(selector, server));
+
+  BrokerConnectionLimiterTest(@TempDir Path directory) throws IOException {
+    file = directory.resolve("known");
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable each : open) {
+      each.close();
+    }
+  }
+
+  private Socket accept(BrokerConnectionLimiter guard, String from) throws IOException {
+    int port = server.socket().getLocalPort();
+    open.add(new Socket(server.socket().getInetAddress(), port, InetAddress.getByName(from), 0));
+    SocketChannel accepted = server.accept();
+    open.add(accepted);
+    var unused =
+        guard.opened(accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ));
+    return accepted.socket();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theSlowHandshakeOfAnAddressFromBeforeARestartOutlastsAFlood() throws IOException {
+    KnownClientAddresses before = new KnownClientAddresses(file);
+    before.add("127.0.9.1", "agent-shop");
+    new BrokerConnectionLimiter(before).nextPeriod();
+    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(new KnownClientAddresses(file));
+    Socket known = accept(guard, "127.0.9.1");
+
+    for (int number = 0; number < 600; number++) {
+      Socket unused = accept(guard, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
+    }
+
+    assertThat(known.isInputShutdown()).isFalse();
+    assertThat(accept(guard, "127.0.9.1").isInputShutdown()).isFalse();
+    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).as("before its handshake").isTrue();
+    guard.nextPeriod();
+    assertThat(accept(guard, "127.0.9.2").isInputShutdown()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({"127.0.9.1, 500", "127.0.9.2, 30"})
+  void oneAddressStartsFewHandshakesAndKeepsNoOtherOut(String from, int most) throws IOException {
+    KnownClientAddresses known = new KnownClientAddresses(file);
+    known.add("127.0.9.1", "agent-shop");
+    BrokerConnectionLimiter guard = new BrokerConnectionLimiter(known);
+
+    int started = 0;
+    for (int number = 0; number < 600; number++) {
+      started += accept(guard, from).isInputShutdown() ? 0 : 1;
+    }
+
+    assertThat(started).isEqualTo(most);
+    assertThat(accept(guard, "127.0.9.3").isInputShutdown()).isFalse();
+  }
+
+  @Test
+  void aSiteWithManyAddressesReplacesOnlyItsOwn() throws IOException {
+    KnownClientAddresses known = new KnownClientAddresses(file);
+    known.add("10.0.0.1", "agent-south");
+
+    for (int number = 0; number < 100; number++) {
+      known.add("10.0.1." + number, "agent-shop");
+    }
+
+    assertThat(List.of("10.0.0.1", "10.0.1.0", "10.0.1.99"))
+        .filteredOn(address -> known.userOf(address).isPresent())
+        .containsExactly("10.0.0.1", "10.0.1.99");
+  }
+
+  @Test
+  void aZeroedFileOfAddressesIsReplaced() throws IOException {
+    KnownClientAddresses known = new KnownClientAddresses(Files.write(file, new byte[40]));
+
+    known.add("10.0.0.1", "agent-south");
+    known.save();
+
+    assertThat(file).hasContent("10.0.0.1=agent-south");
+  }
+}

@@ -1,0 +1,207 @@
+package io.sealift.cli.argument;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.NoCoordinatorException;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.site.LocalRegionFinder;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.VersionApi;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The regions of the cluster, and the one that a command means without {@code --region}. It never
+ * guesses, because a wrong region may be behind a slow link.
+ */
+public final class RegionResolver {
+  private RegionResolver() {}
+
+  public static List<String> all(ApiClient client) throws IOException, InterruptedException {
+    return client.call(RegionApi.LIST_REGIONS).regions().stream()
+        .map(each -> each.region().value())
+        .toList();
+  }
+
+  /**
+   * Returns the region that the user has named, or else the {@link LocalRegionFinder}.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
+   *     is named and several are possible
+   */
+  public static String choose(ApiClient client, Optional<String> named)
+      throws IOException, InterruptedException, CommandFailure {
+    if (named.isPresent()) {
+      requireKnown(client, named.get());
+      return named.get();
+    }
+    return own(client, usable(client));
+  }
+
+  /**
+   * Like {@link #choose}, but defaults to the region into which the name's latest version was
+   * imported.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
+   *     is named and several are possible
+   */
+  public static String forNewVersion(ApiClient client, Optional<String> named, String name)
+      throws IOException, InterruptedException, CommandFailure {
+    if (named.isPresent()) {
+      return choose(client, named);
+    }
+    List<String> usable = usable(client);
+    Optional<String> earlier =
+        usable.size() == 1 ? Optional.empty() : importRegion(client, name).filter(usable::contains);
+    return earlier.isPresent() ? earlier.get() : own(client, usable);
+  }
+
+  private static Optional<String> importRegion(ApiClient client, String name)
+      throws IOException, InterruptedException {
+    try {
+      // The original import is the oldest image. Seeds also lack a source region, but are newer.
+      return client
+          .call(
+              VersionApi.LOOK_UP_IMAGE,
+              new VersionApi.ImageLookup(Optional.of(name), Optional.empty()))
+          .copies()
+          .stream()
+          .min(
+              Comparator.comparing(ImageJson::createdAt)
+                  .thenComparing(image -> image.sourceRegion().isPresent()))
+          .filter(image -> image.sourceRegion().isEmpty())
+          .map(image -> image.region().value());
+    } catch (RestFailure e) {
+      if (e.isNotFound() || e.isClientError()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Like {@link #choose}, or else the only region that has the image. Empty for an id, which needs
+   * no region.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if the image is looked up and not found, or
+   *     {@code USAGE} if several images or regions are possible
+   */
+  public static Optional<String> forReading(ApiClient client, Optional<String> named, String image)
+      throws IOException, InterruptedException, CommandFailure {
+    if (named.isPresent() || ObjectFinder.Kind.IMAGE.isWholeId(image)) {
+      return named;
+    }
+    Optional<String> own = LocalRegionFinder.among(usable(client), client);
+    if (own.isPresent() && !ObjectFinder.Kind.IMAGE.mayBeIdPrefix(image)) {
+      return own;
+    }
+    ImageFound found = new ObjectFinder(client).image(image, named);
+    if (found.copies().isEmpty()) {
+      return Optional.empty();
+    }
+    return own.isPresent()
+        ? own
+        : Optional.of(only(found.copies().stream().map(copy -> copy.region().value()).toList()));
+  }
+
+  /**
+   * Like {@link #choose}, also while the head office is down.
+   *
+   * @throws CommandFailure with {@code USAGE} if several regions are possible
+   */
+  public static String ofHost(SiteRequestRouter sites)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      // Ask the coordinator first: the cached regions may be a day old, and a follow timer keeps
+      // this choice.
+      return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
+    } catch (NoCoordinatorException | RestFailure e) {
+      return own(sites.client(), sites.regions());
+    }
+  }
+
+  private static String own(ApiClient client, List<String> usable) throws CommandFailure {
+    Optional<String> own = LocalRegionFinder.among(usable, client);
+    return own.isPresent() ? own.get() : only(usable);
+  }
+
+  /**
+   * Returns the only distinct region among the choices.
+   *
+   * @throws CommandFailure with {@code USAGE} unless there is exactly one
+   */
+  public static String only(List<String> choices) throws CommandFailure {
+    Set<String> distinct = new TreeSet<>(choices);
+    if (distinct.size() != 1) {
+      throw CommandFailure.usage(
+          "--region: name one of the regions: " + String.join(", ", distinct));
+    }
+    return choices.get(0);
+  }
+
+  private static List<String> usable(ApiClient client) throws IOException, InterruptedException {
+    List<String> all = all(client);
+    List<String> scope = all.size() > 1 ? scope(client) : List.of();
+    return scope.isEmpty() ? all : scope;
+  }
+
+  /**
+   * Checks that the cluster has the region.
+   *
+   * @throws CommandFailure with {@code NOT_FOUND} if it does not
+   */
+  public static void requireKnown(ApiClient client, String named)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> all = all(client);
+    if (!all.contains(named)) {
+      throw CommandFailure.notFound(
+          "--region: unknown region \"%s\"; there are: %s"
+              .formatted(named, String.join(", ", all)));
+    }
+  }
+
+  /**
+   * Refuses a region that the access key cannot use.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the region is outside the key's scope
+   */
+  public static void requireInScope(ApiClient client, String named)
+      throws IOException, InterruptedException, CommandFailure {
+    List<String> scope = scope(client);
+    if (!scope.isEmpty() && !scope.contains(named)) {
+      throw CommandFailure.refused(
+          "--region: this access key works only in: " + String.join(", ", scope));
+    }
+  }
+
+  /** Returns the regions that the access key is limited to, or an empty list if it has no limit. */
+  private static List<String> scope(ApiClient client) throws IOException, InterruptedException {
+    return client.call(AccountApi.GET_SESSION).scope().stream()
+        .flatMap(scope -> scope.regions().stream())
+        .map(RegionId::value)
+        .toList();
+  }
+
+  /**
+   * Parses a region name for a request.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the name is malformed, as if the coordinator had
+   *     rejected it
+   */
+  public static RegionId id(String option, String name) throws CommandFailure {
+    try {
+      return new RegionId(name);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.refused("%s: %s".formatted(option, e.getMessage()), e);
+    }
+  }
+}

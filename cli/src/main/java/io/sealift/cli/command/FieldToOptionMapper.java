@@ -1,0 +1,103 @@
+package io.sealift.cli.command;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Translates the field name in an API error into the option and value that the user typed. For
+ * example, {@code targets[1].keyId} becomes {@code --to west=backup}.
+ */
+public record FieldToOptionMapper(ParseResult parsed) {
+  private static final Pattern FIELD =
+      Pattern.compile("(?:targets\\[([0-9]+)]\\.?)?([A-Za-z]*)(?: key| value)?");
+  private static final String TARGETS = "--to";
+  private static final Set<String> OF_TARGET = Set.of("", "region", "keyId", "encrypt");
+  private static final Map<String, String> OPTIONS =
+      Map.of(
+          "maxBytesPerSecond",
+          "--max-rate",
+          "accountId",
+          "--account",
+          "tags",
+          "--tag",
+          "keyId",
+          "--key",
+          "baseId",
+          "--base",
+          "scrubBytesPerSecond",
+          "--scrub-rate",
+          "windows",
+          "--during",
+          "graceSeconds",
+          "--grace");
+
+  /** API fields that match no option. Their errors are printed without the field's name. */
+  private static final Set<String> DROPPED =
+      Set.of("addAccounts", "removeAccounts", "account", "authorization");
+
+  private static final int MOST_SHOWN_CHARACTERS = 60;
+
+  public static FieldToOptionMapper of(ParseResult parsed) {
+    return new FieldToOptionMapper(parsed);
+  }
+
+  /** Prefixes an API error with the argument that caused it, or else with the field's path. */
+  public String describe(String path, String reason) {
+    String refusal = path.isEmpty() ? reason : path + ": " + reason;
+    Matcher matcher = FIELD.matcher(path.startsWith("add[") ? "add" : path);
+    if (path.isEmpty() || !matcher.matches()) {
+      return refusal;
+    }
+    String field = matcher.group(2);
+    if (matcher.group(1) != null) {
+      String target = target(Integer.parseInt(matcher.group(1)));
+      if (OF_TARGET.contains(field)) {
+        return target.isEmpty() ? reason : named(TARGETS, target, reason);
+      }
+    }
+    if (field.equals("targets") && parsed.commandSpec().findOption(TARGETS) != null) {
+      return TARGETS + ": " + reason;
+    }
+    if (DROPPED.contains(field)) {
+      return reason;
+    }
+    String name =
+        OPTIONS.getOrDefault(
+            field, "--" + field.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT));
+    @Nullable OptionSpec option = parsed.commandSpec().findOption(name);
+    if (option != null && parsed.hasMatchedOption(option)) {
+      return named(name, String.join(",", option.originalStringValues()), reason);
+    }
+    boolean ofArgument = field.endsWith("Id") || field.equals("region") || field.equals("name");
+    if (ofArgument && parsed.hasMatchedPositional(0)) {
+      String argument = String.join(" ", parsed.matchedPositional(0).originalStringValues());
+      return argument + ": " + reason;
+    }
+    return refusal;
+  }
+
+  private String target(int number) {
+    List<String> targets = parsed.matchedOptionValue(TARGETS, List.of());
+    // 'image replicate' does not send "all" as a target, so skip it when counting.
+    return targets.stream()
+        .filter(
+            target ->
+                !target.matches("all(=.*)?") || !parsed.commandSpec().name().equals("replicate"))
+        .skip(number)
+        .findFirst()
+        .orElse("");
+  }
+
+  /** Formats {@code option value: reason}, omitting a long value. */
+  private static String named(String option, String value, String reason) {
+    boolean isShown = !value.isEmpty() && value.length() <= MOST_SHOWN_CHARACTERS;
+    return option + (isShown ? " " + value : "") + ": " + reason;
+  }
+}

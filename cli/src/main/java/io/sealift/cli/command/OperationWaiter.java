@@ -1,0 +1,101 @@
+package io.sealift.cli.command;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.api.JobApi;
+import io.sealift.protocol.api.OperationAccepted;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Waits for operations of agents: key changes, verifications and rebuilds. */
+public record OperationWaiter(ClientCommand command, ApiClient client) {
+
+  /** How long {@link #awaitOrLeave} waits before it leaves a blocked operation pending. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
+
+  /**
+   * Returns the operation when it has succeeded.
+   *
+   * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
+   */
+  public OperationJson await(OperationAccepted accepted)
+      throws IOException, InterruptedException, CommandFailure {
+    OperationJson operation = awaitEnd(accepted);
+    if (!succeeded(operation)) {
+      throw failure(operation);
+    }
+    return operation;
+  }
+
+  /**
+   * Like {@link #await}, but also returns a running operation that waits for its region.
+   *
+   * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
+   */
+  public OperationJson awaitOrLeave(OperationAccepted accepted)
+      throws IOException, InterruptedException, CommandFailure {
+    RetryLoop retries = new RetryLoop(Backoff.POLL, SHORT_WAIT);
+    OperationJson operation = current(accepted);
+    while (operation.state().is(OperationState.RUNNING)
+        && !(retries.isOver() && operation.waitingReason().isPresent())) {
+      retries.pause();
+      operation = current(accepted);
+    }
+    command.notResumable();
+    if (!succeeded(operation) && !operation.state().is(OperationState.RUNNING)) {
+      throw failure(operation);
+    }
+    return operation;
+  }
+
+  public static boolean succeeded(OperationJson operation) {
+    return operation.state().is(OperationState.SUCCEEDED);
+  }
+
+  /** The failure that ends the command when its operation did not succeed. */
+  public static CommandFailure failure(OperationJson operation) {
+    return operation.state().is(OperationState.CANCELLED)
+        ? new CommandFailure(ExitCode.CANCELLED, "the operation was cancelled")
+        : CommandFailure.failed(operation.failure().orElse("the operation failed"));
+  }
+
+  /**
+   * Fetches the operation's state. If the command is interrupted later, it tells the user that the
+   * operation continues.
+   */
+  public OperationJson current(OperationAccepted accepted)
+      throws IOException, InterruptedException {
+    command.onEarlyEnd(
+        "the operation is not cancelled: it continues; see: "
+            + command.program().command("operation list"));
+    return client
+        .withTimeout(JobWatcher.TIMEOUT)
+        .call(JobApi.GET_OPERATION.of(accepted.operationId()));
+  }
+
+  /** Returns the operation once it has ended. Prints the reasons for its waits. */
+  public OperationJson awaitEnd(OperationAccepted accepted)
+      throws IOException, InterruptedException {
+    RetryLoop retries = new RetryLoop(Backoff.POLL);
+    Set<String> reasons = new HashSet<>();
+    while (true) {
+      OperationJson operation = current(accepted);
+      if (!operation.state().is(OperationState.RUNNING)) {
+        command.notResumable();
+        return operation;
+      }
+      String reason = operation.waitingReason().orElse("");
+      if (!reason.isEmpty() && reasons.add(reason)) {
+        command.printout.line("waits: " + reason);
+      }
+      retries.pause();
+    }
+  }
+}

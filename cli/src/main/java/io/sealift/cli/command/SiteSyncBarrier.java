@@ -1,0 +1,84 @@
+package io.sealift.cli.command;
+
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SavedSites;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.SitesJson.SiteJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Waits after a change until the sites have applied it, because hosts read from their site's view,
+ * and the next command must see the change. The change is made already, so a failure here is only a
+ * warning.
+ */
+public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
+
+  /** An entry of {@code sitesBehind} in a command's JSON. */
+  private record LaggingSite(RegionId region, String reason) {}
+
+  /**
+   * Waits for the sites after a change that grants access or adds data. Offline sites cause no
+   * warning, because their delay is harmless.
+   */
+  public void await() throws InterruptedException {
+    applied();
+  }
+
+  /**
+   * Waits for the sites after a revocation or deletion, and warns about each affected site that has
+   * not applied it. Returns the field for {@code --json}.
+   *
+   * @param consequence what such a site does, as "still accepts the access key"
+   */
+  public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> concerned, String consequence)
+      throws InterruptedException {
+    return applied()
+        .map(
+            all ->
+                warn(
+                    all.stream()
+                        .filter(site -> concerned.test(site.region()))
+                        .flatMap(
+                            site ->
+                                site
+                                    .behind()
+                                    .map(why -> new LaggingSite(site.region(), why))
+                                    .stream())
+                        .toList(),
+                    consequence))
+        .orElse(Map.of("sitesUnknown", true));
+  }
+
+  /**
+   * Warns about a site that is known not to have applied the change. Returns the field for {@code
+   * --json}.
+   */
+  public Map<String, Object> warnOfLaggingSites(
+      RegionId region, String reason, String consequence) {
+    return warn(List.of(new LaggingSite(region, reason)), consequence);
+  }
+
+  private Map<String, Object> warn(List<LaggingSite> behind, String consequence) {
+    for (LaggingSite site : behind) {
+      notes.warn(
+          "site %s %s, because %s; 'status' lists the site until it has caught up"
+              .formatted(site.region(), consequence, site.reason()));
+    }
+    return Map.of("sitesBehind", behind);
+  }
+
+  private Optional<List<SiteJson>> applied() throws InterruptedException {
+    try {
+      return Optional.of(sites.refresh().sites());
+    } catch (IOException e) {
+      notes.warn(
+          "the change is made, but it is unknown whether all sites have applied it (%s); see 'status'"
+              .formatted(CommandErrorHandler.message(e)));
+      return Optional.empty();
+    }
+  }
+}

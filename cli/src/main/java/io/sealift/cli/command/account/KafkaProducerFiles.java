@@ -1,0 +1,159 @@
+package io.sealift.cli.command.account;
+
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.client.ClientSettings;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.FailureWithRemedy;
+import io.sealift.client.report.UserMessages;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.api.AccountApi.KafkaCredentials;
+import io.sealift.protocol.api.AccountApi.NewAccessKey;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The option {@code --kafka DIR}: writes a new access key, its certificate and client settings for
+ * a Kafka producer.
+ */
+final class KafkaProducerFiles {
+  @Option(
+      names = "--kafka",
+      paramLabel = "DIR",
+      description =
+          "Make the key for a Kafka producer: write it to this new directory, with a certificate"
+              + " and the settings for Java clients and librdkafka.")
+  private @Nullable Path directory;
+
+  boolean isWanted() {
+    return directory != null;
+  }
+
+  /**
+   * Returns the request's {@code kafka} flag. Checks first that the directory is usable, because
+   * the coordinator returns the secret only once.
+   */
+  Optional<Boolean> request() throws IOException, CommandFailure {
+    if (directory == null) {
+      return Optional.empty();
+    }
+    boolean exists = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
+    if (exists && !(Files.isDirectory(directory) && Directories.list(directory).isEmpty())) {
+      throw CommandFailure.usage(
+          "--kafka: %s exists; name a new or empty directory".formatted(directory));
+    }
+    Path place = exists ? directory : Directories.of(directory);
+    if (!Files.isDirectory(place) || !Files.isWritable(place)) {
+      throw CommandFailure.usage(
+          "--kafka: %s is no directory that you can write; name another one".formatted(place));
+    }
+    return Optional.of(true);
+  }
+
+  /**
+   * Writes the files, or without the option prints the login. Returns fields for {@code --json}.
+   */
+  Map<String, String> handOut(
+      NewAccessKey made, ClientSettings own, CommandOutput printout, UserMessages notes)
+      throws IOException {
+    if (directory == null) {
+      return LoginPrinter.print(made, own, printout, notes);
+    }
+    KafkaCredentials kafka =
+        made.kafka()
+            .orElseThrow(
+                () -> new IOException("the coordinator has sent no certificate for Kafka"));
+    try {
+      Directories.createPrivate(directory);
+      for (var file : files(made, kafka).entrySet()) {
+        AtomicFile.writePrivate(directory.resolve(file.getKey()), file.getValue());
+      }
+    } catch (IOException e) {
+      throw new FailureWithRemedy.IoFailure(
+          "cannot write %s: %s".formatted(directory, Directories.reason(e)),
+          Remedy.of(
+              "to delete the unusable key",
+              "account key-delete",
+              made.accountId(),
+              made.accessKeyId()));
+    }
+    printout.line(made.accessKeyId());
+    notes.accept(
+        "Wrote this access key and the settings for Kafka to %s. Keep them secret."
+            .formatted(directory));
+    notes.accept("  brokers   " + kafka.bootstrapServers());
+    notes.accept("  requests  " + Topics.COPY_REQUESTS);
+    notes.accept("  events    " + String.join(", ", kafka.eventTopics()));
+    notes.accept("To try them, run in that directory: kcat -F librdkafka.properties -L");
+    return Map.of("directory", directory.toString());
+  }
+
+  /** No file has an absolute path, so the directory can move to the producer's machine. */
+  private static Map<String, String> files(NewAccessKey made, KafkaCredentials kafka) {
+    String common =
+        """
+        bootstrap.servers=%s
+        security.protocol=SSL
+        # A consumer's group.id must be one of: %s
+        """
+            .formatted(kafka.bootstrapServers(), String.join(", ", kafka.consumerGroups()));
+    String java =
+        """
+        isolation.level=read_committed
+        ssl.truststore.type=PEM
+        ssl.truststore.certificates=%s
+        ssl.keystore.type=PEM
+        ssl.keystore.certificate.chain=%s
+        ssl.keystore.key=%s
+        """
+            .formatted(
+                oneLine(kafka.authorities()),
+                oneLine(kafka.certificate()),
+                oneLine(kafka.privateKey()));
+    String librdkafka =
+        """
+        ssl.endpoint.identification.algorithm=https
+        # Start the client in this directory, or make these paths absolute.
+        ssl.ca.location=ca.pem
+        ssl.certificate.location=tls.pem
+        ssl.key.location=tls.key
+        """;
+    String key =
+        """
+        SEALIFT_ACCESS_KEY_ID=%s
+        SEALIFT_ACCESS_KEY_SECRET=%s
+        EVENT_TOPICS=%s
+        CONSUMER_GROUP=%s
+        """
+            .formatted(
+                made.accessKeyId(),
+                made.accessKeySecret(),
+                String.join(",", kafka.eventTopics()),
+                kafka.consumerGroups().get(0));
+    return Map.of(
+        "java.properties",
+        common + "group.id=" + kafka.consumerGroups().get(0) + "\n" + java,
+        "librdkafka.properties",
+        common + librdkafka,
+        ClientSettings.FILE,
+        key,
+        "ca.pem",
+        kafka.authorities(),
+        "tls.pem",
+        kafka.certificate(),
+        "tls.key",
+        kafka.privateKey());
+  }
+
+  private static String oneLine(String pem) {
+    return pem.replace("\n", "\\n");
+  }
+}

@@ -1,0 +1,42 @@
+package io.sealift.cli.command.backup;
+
+import io.sealift.client.ApiClient;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/** Waits for the coordinator, which makes backups in the background. */
+final class BackupWaiter {
+  private static final Duration MAKING = Duration.ofHours(1);
+  private static final Duration ARRIVAL = Duration.ofSeconds(30);
+
+  private BackupWaiter() {}
+
+  /**
+   * Waits until no backup is running, then up to 30 seconds for the awaited machines' backups.
+   * Returns the final status.
+   */
+  static BackupApi.BackupsJson settled(ApiClient client, Predicate<MachineBackupJson> isAwaited)
+      throws IOException, InterruptedException {
+    BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
+    for (RetryLoop retries = new RetryLoop(Backoff.REQUEST, MAKING);
+        backups.running() || backups.machines().isEmpty(); ) {
+      if (retries.isOver()) {
+        throw new IOException(
+            "the backup has not ended within an hour; check the head office's disk");
+      }
+      retries.pause();
+      backups = client.call(BackupApi.GET_BACKUPS);
+    }
+    RetryLoop retries = new RetryLoop(Backoff.REQUEST, ARRIVAL);
+    while (!retries.isOver() && backups.machines().stream().anyMatch(isAwaited)) {
+      retries.pause();
+      backups = client.call(BackupApi.GET_BACKUPS);
+    }
+    return backups;
+  }
+}

@@ -1,0 +1,26 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.command.JobWatcher;
+import io.sealift.client.ApiClient;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountApi;
+import java.io.IOException;
+import java.net.URI;
+import java.util.function.Consumer;
+
+/** The cluster and the account of an import or an export, so that the user notices a wrong one. */
+record ClusterAndAccount(URI endpoint, AccountId accountId) {
+  /** Fetches the caller's account, and prints it with the cluster's address. */
+  static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    AccountId account =
+        client.withTimeout(JobWatcher.TIMEOUT).call(AccountApi.GET_SESSION).accountId();
+    ClusterAndAccount cluster = new ClusterAndAccount(client.endpoint(), account);
+    notes.accept(cluster.line(source));
+    return cluster;
+  }
+
+  String line(String source) {
+    return "Cluster %s (%s), account %s".formatted(endpoint, source, accountId);
+  }
+}

@@ -1,0 +1,145 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.command.CommandErrorHandler;
+import io.sealift.client.HostName;
+import io.sealift.client.follow.FollowCache;
+import io.sealift.client.follow.FollowEntry;
+import io.sealift.client.follow.FollowPass;
+import io.sealift.client.follow.FollowTimers;
+import io.sealift.client.follow.InsufficientSpaceException;
+import io.sealift.client.follow.LastPassResult;
+import io.sealift.client.follow.OutdatedVersionException;
+import io.sealift.client.follow.RollbackGuard;
+import io.sealift.client.follow.TemplatePlatform;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.trust.UntrustedImageException;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.TextSanitizer;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Runs one pass of {@code image follow}, saves its result for the next pass, and reports it to the
+ * head office. Not thread-safe.
+ *
+ * @param byTimer false if a user has typed the command
+ */
+record FollowPassRunner(
+    FollowCache cache,
+    TemplatePlatform platform,
+    RegionFollowSource region,
+    RollbackGuard seen,
+    boolean byTimer,
+    UserMessages notes) {
+  static String thisHost() throws IOException {
+    return HostName.read().orElse("unknown");
+  }
+
+  /** Runs the pass, unless the timer is backing off after a failure. */
+  HostReport run() throws IOException, InterruptedException, CommandFailure {
+    Optional<LastPassResult> last = LastPassResult.read(cache.directory());
+    Optional<String> wanted = region.wanted();
+    Optional<Duration> wait =
+        byTimer
+            ? last.flatMap(pass -> pass.remainingBackoff(wanted, Instant.now()))
+            : Optional.empty();
+    if (wait.isPresent()) {
+      return waiting(last.orElseThrow(), wait.get());
+    }
+    FollowPass pass =
+        new FollowPass(cache, platform, last.flatMap(it -> it.report().version()), notes);
+    try {
+      // Also check the platform in the timer's first pass, because systemd gives it another
+      // environment and limits.
+      if (!byTimer || last.filter(LastPassResult::byTimer).isEmpty()) {
+        platform.check();
+      }
+      pass.run(region, seen);
+    } catch (OutdatedVersionException e) {
+      // Always report an outdated offer, even in the first pass, because it may be a rollback
+      // attack.
+      var unused =
+          report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
+      throw withWayOut(e);
+    } catch (IOException | CommandFailure e) {
+      // Do not report a failed first attempt (often a typo), which would register the host, or a
+      // failed attempt to change a timer's options.
+      boolean hasTimer = FollowTimers.has(cache.entry());
+      if (hasTimer
+          ? FollowTimers.repeats(cache.entry())
+          : last.isPresent()
+              || e instanceof InsufficientSpaceException
+              || e instanceof UntrustedImageException) {
+        var unused =
+            report(
+                last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
+      }
+      if (e instanceof InsufficientSpaceException) {
+        throw CommandFailure.refused(String.valueOf(e.getMessage()), e);
+      }
+      throw e;
+    }
+    return report(last, wanted, pass, Optional.empty());
+  }
+
+  private CommandFailure withWayOut(OutdatedVersionException e) {
+    Object[] arguments =
+        Stream.concat(
+                FollowOptions.arguments(cache.entry()).stream(),
+                Stream.of("--once", "--accept-older"))
+            .toArray();
+    return CommandFailure.refused(String.valueOf(e.getMessage()), e)
+        .with(
+            Remedy.of(
+                "only if the head office lists the offered version as the latest, on the host",
+                "image follow",
+                arguments));
+  }
+
+  /** During backoff, reports the last result again, and fails if that result was a failure. */
+  private HostReport waiting(LastPassResult last, Duration wait)
+      throws InterruptedException, CommandFailure {
+    last.saveAndReport(cache.directory(), region.sites(), notes);
+    if (last.report().error().isEmpty()) {
+      return last.report();
+    }
+    FollowEntry entry = cache.entry();
+    throw CommandFailure.failed(
+            "the timer waits for %s, because its last pass has failed: %s"
+                .formatted(QuantityFormat.duration(wait.toSeconds()), last.report().error().get()))
+        .with(Remedy.of("to try now", "image follow", FollowOptions.naming(entry, "--once")));
+  }
+
+  private HostReport report(
+      Optional<LastPassResult> last,
+      Optional<String> wanted,
+      FollowPass pass,
+      Optional<String> error)
+      throws IOException, InterruptedException {
+    HostReport report = report(cache.entry(), pass.version(), error);
+    LastPassResult.after(
+            last, report, Instant.now(), wanted, error.isPresent() || pass.wasRefused(), byTimer)
+        .saveAndReport(cache.directory(), region.sites(), notes);
+    return report;
+  }
+
+  static HostReport report(FollowEntry entry, Optional<Integer> version, Optional<String> error)
+      throws IOException {
+    return new HostReport(
+        entry.image(),
+        entry.region(),
+        thisHost(),
+        entry.id(),
+        FollowTimers.has(entry),
+        version,
+        error,
+        Optional.of(ProgramRelease.CURRENT));
+  }
+}

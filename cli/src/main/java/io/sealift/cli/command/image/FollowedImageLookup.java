@@ -1,0 +1,113 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.argument.RegionResolver;
+import io.sealift.cli.command.version.ImageNameLookup;
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.follow.TemplatePlatform;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SiteCatalog;
+import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageName;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.RegionApi;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The head office's view of a name that hosts follow.
+ *
+ * @param image as {@code web} or {@code ACCOUNT/web}
+ */
+record FollowedImageLookup(ApiClient client, String image) {
+
+  /** Returns the region from which a host has reported. */
+  String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
+    List<String> regions =
+        find().flatMap(NameJson::hosts).orElse(List.of()).stream()
+            .filter(each -> each.host().equals(host))
+            .map(each -> each.region().value())
+            .toList();
+    return regions.isEmpty()
+        ? RegionResolver.choose(client, Optional.empty())
+        : RegionResolver.only(regions);
+  }
+
+  private Optional<NameJson> find() throws IOException, InterruptedException {
+    return image.contains("/") ? Optional.empty() : ImageNameLookup.find(client, image, 1);
+  }
+
+  /**
+   * Waits while the first version is being copied to a new site. Otherwise returns at once, and
+   * leaves any error to the follow pass.
+   */
+  void awaitFirstCopy(
+      SiteRequestRouter sites, RegionId region, TemplatePlatform platform, UserMessages notes)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      if (isServed(sites, region) || sites.atOffice(this::find).isEmpty()) {
+        return;
+      }
+    } catch (IOException e) {
+      return;
+    }
+    // Check the platform's options now, because the wait may take hours.
+    platform.check();
+    await(region, notes);
+    // A barrier: this request returns once the site's view includes the new image.
+    var unused = client.call(RegionApi.LIST_SITES);
+  }
+
+  private boolean isServed(SiteRequestRouter sites, RegionId region)
+      throws IOException, InterruptedException {
+    Optional<String> name = ImageName.parse(image).map(ImageName::name);
+    SiteCatalog catalog = sites.askOnlySite(region.value(), site -> site.list(name));
+    try {
+      return catalog.find(image).history().isPresent();
+    } catch (RestFailure e) {
+      return false;
+    }
+  }
+
+  /** Returns when the region has a released version, or none is on its way. */
+  void await(RegionId region, UserMessages notes)
+      throws IOException, InterruptedException, CommandFailure {
+    String said = "";
+    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+      List<VersionJson> released =
+          find().map(NameJson::versions).orElse(List.of()).stream()
+              .filter(version -> version.state().is(VersionState.RELEASED))
+              .toList();
+      List<VersionCopy> copies =
+          released.stream()
+              .flatMap(version -> version.regions().stream())
+              .filter(copy -> copy.region().equals(region))
+              .toList();
+      if (copies.isEmpty() || copies.stream().anyMatch(copy -> copy.bytesTotal().isPresent())) {
+        return;
+      }
+      VersionCopy copy = copies.get(0);
+      String reason =
+          copy.reason()
+              .map(why -> ": " + why)
+              .orElse(": %d %%".formatted(copy.progress() / 10 * 10));
+      if (copy.remedy().isPresent()) {
+        throw CommandFailure.failed("%s does not reach %s%s".formatted(image, region, reason))
+            .with(copy.remedy().get());
+      }
+      String line = "waiting for %s to arrive in %s%s".formatted(image, region, reason);
+      if (!line.equals(said)) {
+        notes.accept(line);
+      }
+      said = line;
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.argument.ByteCountConverter;
+import io.sealift.client.download.DownloadDirectory;
+import io.sealift.client.download.DownloadUrl;
+import io.sealift.client.format.ImageFormat;
+import io.sealift.client.input.DiskInput;
+import io.sealift.client.input.ImportFormatRules;
+import io.sealift.client.input.ImportWorkspace;
+import io.sealift.client.input.InspectedFiles;
+import io.sealift.client.input.PipedDisk;
+import io.sealift.client.nbd.NbdAddress;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.transfer.HashedDisk;
+import io.sealift.model.SnapshotGeometry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options that say how an import reads its files. */
+final class ImportFileOptions {
+  @Option(
+      names = "--data-disk",
+      paramLabel = "FILE",
+      converter = DataDiskConverter.class,
+      description = "Data disk, as a file or an NBD export; repeat the option for more.")
+  private List<DiskInput> dataDisks = new ArrayList<>();
+
+  @Option(
+      names = "--format",
+      paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
+      description = "Format of the unpacked files; needed if names and contents do not agree.")
+  private @Nullable ImageFormat format;
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      converter = ByteCountConverter.class,
+      description = "Expected size of standard input; another size is refused.")
+  private @Nullable Long sizeBytes;
+
+  @Option(
+      names = "--max-unpacked",
+      paramLabel = "BYTES",
+      converter = ByteCountConverter.class,
+      description = "Refuse compressed files that unpack to more; 100G by default.")
+  private long maxUnpackedBytes = ImportWorkspace.DEFAULT_UNPACKED_BYTES;
+
+  @Option(
+      names = "--allow-truncated",
+      description = "Import a raw disk that is shorter than its partition table says.")
+  private boolean allowsTruncated;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = "Directory for downloads, unpacked and converted disks, and standard input.")
+  private @Nullable Path temporaryDirectory;
+
+  private final LongFunction<SnapshotGeometry> geometry;
+
+  ImportFileOptions(LongFunction<SnapshotGeometry> geometry) {
+    this.geometry = geometry;
+  }
+
+  /** Reads the value of {@code --data-disk}. */
+  static final class DataDiskConverter implements ITypeConverter<DiskInput> {
+    @Override
+    public DiskInput convert(String text) {
+      if (NbdAddress.isNbdUrl(text)) {
+        try {
+          return new DiskInput.FromNbd(NbdAddress.parse(text));
+        } catch (IllegalArgumentException e) {
+          throw new TypeConversionException(e.getMessage());
+        }
+      }
+      if (text.isBlank() || DownloadUrl.isUrl(text.strip())) {
+        throw new TypeConversionException("must be a local path or an NBD export");
+      }
+      return new DiskInput.FromFile(Path.of(text));
+    }
+  }
+
+  /** Refuses mistakes before a download or a conversion, which may take long. */
+  void check(DiskInput first) throws IOException, CommandFailure {
+    if (sizeBytes != null
+        && !first.equals(new DiskInput.FromFile(PipedDisk.ARGUMENT))
+        && !dataDisks.contains(new DiskInput.FromFile(PipedDisk.ARGUMENT))) {
+      throw CommandFailure.usage("--size: is only for standard input");
+    }
+    if (first instanceof DiskInput.FromNbd && format != null && format != ImageFormat.RAW) {
+      throw CommandFailure.usage("--format: an NBD export must be raw");
+    }
+    for (DiskInput disk : dataDisks) {
+      if (disk instanceof DiskInput.FromFile file
+          && !file.path().equals(PipedDisk.ARGUMENT)
+          && Files.notExists(file.path())) {
+        throw new NoSuchFileException(file.path().toString());
+      }
+    }
+  }
+
+  List<DiskInput> dataDisks() {
+    return dataDisks;
+  }
+
+  Optional<ImageFormat> format() {
+    return Optional.ofNullable(format);
+  }
+
+  DownloadDirectory downloads(Map<String, String> environment) throws CommandFailure {
+    return temporaryDirectory == null
+        ? DownloadDirectory.inCache(environment, temporary())
+        : DownloadDirectory.in(temporaryDirectory);
+  }
+
+  /** Opens the first file, which has been fetched, and the data disks. */
+  InspectedFiles open(
+      ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
+      throws IOException, InterruptedException, CommandFailure {
+    try {
+      return InspectedFiles.open(
+          Stream.concat(Stream.of(origin.disk()), dataDisks.stream()).toList(),
+          new ImportFormatRules(format(), allowsTruncated),
+          new ImportWorkspace(temporary(), maxUnpackedBytes, display, notes),
+          Optional.of(
+              new PipedDisk(input, Optional.ofNullable(sizeBytes), origin.pipedChecksum())));
+    } catch (CommandFailure e) {
+      throw origin.refused(e);
+    }
+  }
+
+  /** Fetches and hashes the files that a command names, without importing them. */
+  List<HashedDisk> hash(
+      ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
+      throws IOException, InterruptedException, CommandFailure {
+    origin.fetch(display);
+    List<HashedDisk> disks;
+    try (InspectedFiles source = open(origin, input, display, notes)) {
+      origin.requireUnchanged();
+      disks = hash(source, display, notes);
+    }
+    origin.imported();
+    return disks;
+  }
+
+  /** Reads the disks once, for their digests. */
+  List<HashedDisk> hash(InspectedFiles source, ProgressDisplay display, Consumer<String> notes)
+      throws IOException, InterruptedException {
+    List<HashedDisk> disks =
+        HashedDisk.of(
+            source.disks(),
+            geometry,
+            new TransferProgressPrinter(display, "digest", () -> "reading", notes));
+    display.remove("digest");
+    return disks;
+  }
+
+  private Path temporary() {
+    return Objects.requireNonNullElse(
+        temporaryDirectory, Path.of(System.getProperty("java.io.tmpdir")));
+  }
+}

@@ -1,0 +1,67 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportAnswer.Outcome;
+import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
+import io.sealift.protocol.api.ImportRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The lines that tell a user what the coordinator has decided about an import. */
+record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints program) {
+  /** Returns the name with its version, such as {@code web:7}. */
+  String version() {
+    return answer.name() + answer.version().map(number -> ":" + number).orElse("");
+  }
+
+  /** Returns the lines for the time before the upload. */
+  List<String> ofDecision() {
+    List<String> lines = new ArrayList<>(answer.notices());
+    if (answer.outcome().is(Outcome.CONTINUES)) {
+      lines.add("continuing " + version());
+    } else if (answer.outcome().is(Outcome.FILLS)) {
+      lines.add(
+          "%s has this content, so the import fills that version in region %s, with its label, description and tags"
+              .formatted(version(), request.region()));
+    } else if (answer.outcome().is(Outcome.NEW_VERSION)) {
+      // Only mention unfinished imports: the user must judge whether they are abandoned or still
+      // uploading.
+      for (UnfinishedImport other : answer.unfinished()) {
+        lines.add(
+            "the import of %s:%d is unfinished, too; if nobody continues it: %s"
+                .formatted(
+                    answer.name(),
+                    other.version(),
+                    program.command("job cancel", other.jobId().value())));
+      }
+    }
+    return lines;
+  }
+
+  /**
+   * Returns the last line of an import that has changed nothing, with the options that had no
+   * effect.
+   */
+  String ofUnchanged(ImageJson image) {
+    List<String> ignored = new ArrayList<>();
+    if (differs(request.label(), image.label())) {
+      ignored.add("label");
+    }
+    if (differs(request.description(), image.description())) {
+      ignored.add("description");
+    }
+    if (differs(request.tags(), Optional.of(image.tags()))) {
+      ignored.add("tags");
+    }
+    return version()
+        + " is up to date"
+        + (ignored.isEmpty() ? "" : ", and does not get the new " + String.join(" and ", ignored));
+  }
+
+  private static boolean differs(Optional<?> wanted, Optional<?> actual) {
+    return wanted.isPresent() && !wanted.equals(actual);
+  }
+}

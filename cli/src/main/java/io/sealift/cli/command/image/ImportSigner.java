@@ -1,0 +1,134 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.trust.SigningKey;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImportAnswer;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.TransferApi;
+import io.sealift.security.publisher.ImageStatement;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Signs one import. Only the coordinator knows the version's number and the boot facts that it
+ * inherits, so it is asked first. The name and the digest are always the client's own, and each
+ * signature is printed before it is sent. One thread uses it.
+ */
+final class ImportSigner {
+  /** Limits signing attempts. Each concurrent import of the name can cost one attempt. */
+  private static final int MOST_TRIES = 10;
+
+  private final ApiClient client;
+  private final SigningKey key;
+  private final UserMessages notes;
+
+  /** Sends a request to the coordinator. */
+  interface Sender {
+    ImportAnswer send(ImportRequest request) throws IOException, InterruptedException;
+  }
+
+  ImportSigner(ApiClient client, SigningKey key, UserMessages notes) {
+    this.client = client;
+    this.key = key;
+    this.notes = notes;
+  }
+
+  /**
+   * Whether the key has signed the version that a request means, even if the request has no disks.
+   */
+  boolean hasSigned(ImportRequest request) throws IOException, InterruptedException {
+    return client
+        .call(TransferApi.CHECK_IMPORT, request)
+        .toSign()
+        .filter(next -> next.signers().contains(key.fingerprint()))
+        .isPresent();
+  }
+
+  /**
+   * Sends a request that has its disks. Signs again if another import has taken the version's
+   * number meanwhile.
+   */
+  ImportAnswer send(ImportRequest request, Sender sender)
+      throws IOException, InterruptedException, CommandFailure {
+    ImageStatement statement = statement(request);
+    for (int tries = 1; ; tries++) {
+      String signature = key.sign(statement).armored();
+      notes.accept(line(statement, key));
+      try {
+        return sender.send(request.withSignature(Optional.of(signature)));
+      } catch (RestFailure e) {
+        if (!e.is(RefusalReason.SIGNATURE_MISMATCH)) {
+          throw e;
+        }
+        if (tries == MOST_TRIES) {
+          throw CommandFailure.failed(
+              "other imports of %s keep taking its next number; repeat the command, or disable their access key"
+                  .formatted(request.name()),
+              e);
+        }
+        statement = after(statement, statement(request));
+      }
+    }
+  }
+
+  /**
+   * Checks the statement for a retry: only the version number may change, and only upwards.
+   * Otherwise a compromised head office could collect arbitrary signatures.
+   */
+  private ImageStatement after(ImageStatement refused, ImageStatement next) throws CommandFailure {
+    String version = refused.name() + ":" + refused.version();
+    if (next.version() <= refused.version()
+        || !next.owner().equals(refused.owner())
+        || !next.build().isSameAs(refused.build())) {
+      throw CommandFailure.failed(
+          "--sign: the head office has refused the signature of %s, and now asks for one of: %s. If nobody has just changed %s, it may be compromised"
+              .formatted(version, next.text(), refused.name()));
+    }
+    notes.warn(
+        "the head office says that another import has taken %s; signing again".formatted(version));
+    return next;
+  }
+
+  private ImageStatement statement(ImportRequest request)
+      throws IOException, InterruptedException, CommandFailure {
+    ImportAnswer.ToSign next =
+        client
+            .call(TransferApi.CHECK_IMPORT, request)
+            .toSign()
+            .orElseThrow(
+                () ->
+                    CommandFailure.refused(
+                        "--sign: this access key may not add signatures; leave the option out"));
+    if (!request.build().matches(next.build())
+        || request.version().orElse(next.version()) != next.version()) {
+      throw CommandFailure.refused(
+          "--sign: the head office asks for the signature of another build than yours, which was"
+              + " not made. Tell your administrator, because it may be compromised");
+    }
+    return new ImageStatement(next.owner(), request.name(), next.version(), next.build());
+  }
+
+  static String line(ImageStatement statement, SigningKey key) {
+    return "signed %s/%s:%d (%s) with %s"
+        .formatted(
+            statement.owner(),
+            statement.name(),
+            statement.version(),
+            facts(statement.build()),
+            key.fingerprint());
+  }
+
+  /** Formats the boot facts, such as {@code UEFI, x86_64, Debian}. */
+  static String facts(Build build) {
+    return String.join(
+        ", ",
+        build.bootMode().orElse(Build.DEFAULT_BOOT_MODE),
+        build.architecture().orElse(Build.DEFAULT_ARCHITECTURE),
+        build.platform().orElse(Build.DEFAULT_PLATFORM));
+  }
+}

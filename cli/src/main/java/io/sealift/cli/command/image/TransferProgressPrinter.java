@@ -1,0 +1,27 @@
+package io.sealift.cli.command.image;
+
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.transfer.TransferProgress;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Shows an import or export to its user.
+ *
+ * @param work names the progress bar
+ * @param notes takes lines for people
+ */
+record TransferProgressPrinter(
+    ProgressDisplay display, String work, Supplier<String> state, Consumer<String> notes)
+    implements TransferProgress {
+
+  @Override
+  public void report(long bytesDone, long bytesTotal) {
+    display.report(work, state.get(), bytesDone, bytesTotal);
+  }
+
+  @Override
+  public void retrying(String reason) {
+    notes.accept("%s: %s; trying again".formatted(work, reason));
+  }
+}

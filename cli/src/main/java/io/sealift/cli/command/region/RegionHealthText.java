@@ -1,0 +1,58 @@
+package io.sealift.cli.command.region;
+
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.protocol.api.KeyRingCondition;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.message.StoreStatus;
+import java.util.Optional;
+
+/** Formats the state of a region's store and key protection for tables. */
+public final class RegionHealthText {
+  private RegionHealthText() {}
+
+  /** Returns the kind and the health, as in {@code S3, ok}. */
+  public static String store(RegionJson region) {
+    return region.storeMissing()
+        ? "missing"
+        : region
+            .store()
+            .map(
+                store ->
+                    kindAndHealth(
+                        store.kind(),
+                        store.problem(),
+                        store.writeProblem().isPresent() ? "reads only" : "ok"))
+            .orElse("unknown");
+  }
+
+  /** Returns the kind and the health, as in {@code Vault, unavailable}. */
+  public static String keys(RegionJson region) {
+    return region.keyRing().is(KeyRingCondition.IN_ORDER)
+        ? region
+            .keyProtection()
+            .map(keys -> kindAndHealth(keys.kind(), keys.problem(), "ok"))
+            .orElse("unknown")
+        : DisplayText.constant(region.keyRing());
+  }
+
+  private static String kindAndHealth(
+      OpenEnum<?> kind, Optional<String> problem, String otherwise) {
+    String name =
+        switch (kind.text()) {
+          case "S3" -> "S3";
+          case "VAULT" -> "Vault";
+          default -> DisplayText.constant(kind);
+        };
+    return name + (problem.isPresent() ? ", unavailable" : ", " + otherwise);
+  }
+
+  /** Returns the free or total bytes of a store. Only a running agent knows them. */
+  public static String space(RegionJson region, long bytes) {
+    if (region.agents() == 0) {
+      return "unknown";
+    }
+    return bytes == StoreStatus.UNLIMITED_BYTES ? "no limit" : QuantityFormat.bytes(bytes);
+  }
+}

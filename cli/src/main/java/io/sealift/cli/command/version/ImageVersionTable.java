@@ -1,0 +1,374 @@
+package io.sealift.cli.command.version;
+
+import io.sealift.cli.terminal.CommandHints;
+import io.sealift.cli.terminal.CommandOutput;
+import io.sealift.cli.terminal.DisplayText;
+import io.sealift.cli.terminal.ReleaseSummary;
+import io.sealift.cli.terminal.TerminalTable;
+import io.sealift.cli.terminal.TerminalWidth;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.Plurals;
+import io.sealift.model.ReadableTime;
+import io.sealift.protocol.api.FollowApi.FollowerJson;
+import io.sealift.protocol.api.FollowApi.FollowerState;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.NameJson.RuleRegion;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.ShareJson;
+import io.sealift.protocol.api.VersionJson;
+import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJson.VersionState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Prints names as the table of versions and regions, with their rules and waiting reasons below it.
+ */
+final class ImageVersionTable {
+
+  /** Above this number of regions, one summary column replaces the regions' columns. */
+  private static final int MOST_COLUMNS = 8;
+
+  private static final int MOST_NAMED = 3;
+
+  /** The minimum width of a truncated label; enough for a short Git hash. */
+  private static final int LEAST_LABEL = 9;
+
+  /** One version, with its copies in the shown regions. */
+  private record Row(String name, VersionJson version, Map<String, VersionCopy> copies) {}
+
+  private final List<NameJson> names;
+  private final Optional<String> region;
+  private final List<Row> rows = new ArrayList<>();
+
+  /**
+   * Collects the rows.
+   *
+   * @param region shows only this region, and only the versions that it has or waits for
+   */
+  ImageVersionTable(List<NameJson> names, Optional<String> region) {
+    this.names = List.copyOf(names);
+    this.region = region;
+    for (NameJson named : names) {
+      String name = named.name();
+      for (VersionJson version : named.versions()) {
+        Map<String, VersionCopy> copies = new TreeMap<>();
+        version.regions().forEach(copy -> copies.put(copy.region().value(), copy));
+        region.ifPresent(only -> copies.keySet().retainAll(Set.of(only)));
+        if (!copies.isEmpty()) {
+          rows.add(new Row(name, version, copies));
+        }
+      }
+    }
+  }
+
+  /**
+   * Prints the table and its notes. A table that is too wide gets shorter labels, and then one
+   * column for all regions.
+   */
+  void print(CommandOutput printout, Instant now) {
+    int columns = printout.columns();
+    List<String> regions =
+        rows.stream().flatMap(row -> row.copies().keySet().stream()).distinct().sorted().toList();
+    int leastLabel = Math.min(LEAST_LABEL, longestLabel());
+    boolean summingHelps =
+        table(regions, now, leastLabel).width() > columns
+            && table(List.of(), now, leastLabel).fits(columns);
+    List<String> shown = regions.size() > MOST_COLUMNS || summingHelps ? List.of() : regions;
+    int spare = Math.max(0, columns - table(shown, now, leastLabel).width());
+    printout.table(table(shown, now, leastLabel + Math.min(spare, longestLabel())));
+    List<String> notes = new ArrayList<>();
+    names.forEach(named -> rule(named).ifPresent(notes::add));
+    names.forEach(named -> addBehind(named, notes));
+    names.forEach(named -> addHosts(named, notes, now, columns));
+    names.forEach(named -> addShares(named, notes));
+    rows.forEach(row -> addReasons(row, notes, printout.program(), now));
+    if (!notes.isEmpty()) {
+      printout.line("");
+    }
+    notes.forEach(printout::line);
+  }
+
+  private int longestLabel() {
+    return rows.stream().mapToInt(row -> TerminalWidth.of(label(row))).max().orElse(0);
+  }
+
+  private static String label(Row row) {
+    return row.version().label().orElse("");
+  }
+
+  /** Builds the table with a column for each region, or one summary column if none is given. */
+  private TerminalTable table(List<String> regions, Instant now, int labelLength) {
+    List<String> head = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
+    head.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
+    head.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
+    List<List<String>> lines = new ArrayList<>();
+    for (Row row : rows) {
+      List<String> line =
+          new ArrayList<>(
+              List.of(
+                  row.name(),
+                  version(row.version()),
+                  QuantityFormat.age(row.version().createdAt(), now),
+                  QuantityFormat.bytes(row.version().sizeBytes()),
+                  stored(row)));
+      line.addAll(
+          regions.isEmpty()
+              ? List.of(summary(row))
+              : regions.stream()
+                  .map(
+                      region ->
+                          row.copies().containsKey(region) ? cell(row.copies().get(region)) : "-")
+                  .toList());
+      if (labelLength > 0) {
+        line.add(TerminalWidth.truncate(label(row), labelLength));
+      }
+      lines.add(line);
+    }
+    return new TerminalTable(head, lines);
+  }
+
+  /** The space that the version takes in one region. Its copies differ only a little. */
+  private static String stored(Row row) {
+    return row.copies().values().stream()
+        .flatMap(copy -> copy.storedBytes().stream())
+        .max(Long::compare)
+        .map(QuantityFormat::bytes)
+        .orElse("-");
+  }
+
+  private static String version(VersionJson version) {
+    List<String> marks = new ArrayList<>();
+    OpenEnum<VersionState> state = version.state();
+    if (version.latest()) {
+      marks.add("latest");
+    } else if (state.isAnyOf(
+        VersionState.READY, VersionState.SKIPPED, VersionState.WITHDRAWN, VersionState.UNSIGNED)) {
+      marks.add(DisplayText.constant(state));
+    } else if (state.is(VersionState.WAITING)) {
+      marks.add("queued");
+    }
+    if (version.pinned()) {
+      marks.add("pinned");
+    }
+    return version.version() + (marks.isEmpty() ? "" : " (%s)".formatted(String.join(", ", marks)));
+  }
+
+  private static String cell(VersionCopy copy) {
+    if (copy.state().is(ImageStatus.AVAILABLE)) {
+      return "ok";
+    }
+    if (copy.state().is(ImageStatus.CREATING)) {
+      return copy.paused().orElse(false) ? "paused" : copy.progress() + " %";
+    }
+    return copy.state().is(ImageStatus.MISSING) ? "waiting" : DisplayText.constant(copy.state());
+  }
+
+  private static String summary(Row row) {
+    List<String> others =
+        row.copies().entrySet().stream()
+            .filter(copy -> !cell(copy.getValue()).equals("ok"))
+            .map(copy -> copy.getKey() + " " + cell(copy.getValue()))
+            .toList();
+    String named = String.join(", ", others.subList(0, Math.min(MOST_NAMED, others.size())));
+    return "%d of %d ok".formatted(row.copies().size() - others.size(), row.copies().size())
+        + (others.isEmpty() ? "" : "; " + named)
+        + (others.size() > MOST_NAMED ? " and more" : "");
+  }
+
+  private static void addBehind(NameJson named, List<String> notes) {
+    List<String> regions = new ArrayList<>();
+    for (RuleRegion region : named.rule().map(NameJson.Rule::regions).orElse(List.of())) {
+      if (region.versionsBehind() > 0) {
+        String count = Plurals.of(region.versionsBehind(), "version");
+        regions.add(region.region() + " (" + count + (region.leftOut() ? ", left out)" : ")"));
+      }
+    }
+    if (!regions.isEmpty()) {
+      notes.add(named.name() + " is behind in " + String.join(", ", regions));
+    }
+  }
+
+  /** Counts the hosts with the latest version, and names each other one. */
+  private void addHosts(NameJson named, List<String> notes, Instant now, int columns) {
+    List<FollowerJson> hosts =
+        named.hosts().orElse(List.of()).stream()
+            .filter(host -> region.map(host.region().value()::equals).orElse(true))
+            .toList();
+    if (hosts.isEmpty()) {
+      return;
+    }
+    long current = hosts.stream().filter(host -> host.state().is(FollowerState.CURRENT)).count();
+    String latest = named.latest().map(number -> ":" + number).orElse("");
+    long unknown = hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
+    notes.add(
+        "%s%s is on %d of %s%s"
+            .formatted(
+                named.name(),
+                latest,
+                current,
+                Plurals.of(hosts.size(), "host"),
+                unknown == 0 ? "" : "; %d unknown".formatted(unknown)));
+    for (FollowerJson host : hosts) {
+      if (host.state().is(FollowerState.UNKNOWN)) {
+        notes.add(
+            "  %s in %s (%s): unknown since %s"
+                .formatted(
+                    host.host(),
+                    host.region(),
+                    host.entry(),
+                    ReadableTime.local(host.reportedAt(), now)));
+      } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
+        String has = host.version().map(number -> named.name() + ":" + number).orElse("no version");
+        notes.add(
+            "  %s in %s (%s) has %s: %s"
+                .formatted(host.host(), host.region(), host.entry(), has, why(host, now)));
+      }
+    }
+    ReleaseSummary programs = new ReleaseSummary();
+    hosts.forEach(host -> programs.add(host.host() + " in " + host.region(), host.program()));
+    notes.addAll(programs.ofHosts(columns));
+  }
+
+  private static String why(FollowerJson host, Instant now) {
+    if (host.state().is(FollowerState.WITHDRAWN) && host.error().isEmpty()) {
+      return "that version is withdrawn";
+    }
+    if (host.state().is(FollowerState.SILENT)) {
+      return "its last report came " + QuantityFormat.age(host.reportedAt(), now);
+    }
+    return host.error()
+        .orElse(
+            host.state().is(FollowerState.WAITING)
+                ? "its region is behind"
+                : "waits for its next pass");
+  }
+
+  private static void addShares(NameJson named, List<String> notes) {
+    Map<String, List<String>> accounts = new LinkedHashMap<>();
+    for (ShareJson share : named.shares()) {
+      String images =
+          named.name()
+              + share.version().map(number -> ":" + number).orElse(" (all versions)")
+              + share.region().map(region -> " in " + region).orElse("");
+      accounts.computeIfAbsent(images, any -> new ArrayList<>()).add(share.account().value());
+    }
+    accounts.forEach(
+        (images, names) -> notes.add(images + " is shared with " + String.join(", ", names)));
+  }
+
+  private static void addReasons(Row row, List<String> notes, CommandHints program, Instant now) {
+    String name = row.name() + ":" + row.version().version();
+    if (row.version().deleteAt().isPresent()) {
+      notes.add(
+          timeUntilDeletion(row.version(), now)
+              .map(
+                  time ->
+                      "%s has expired, and is deleted %s unless it is pinned or in use"
+                          .formatted(name, time))
+              .orElse(name + " has expired"));
+    }
+    Map<String, List<String>> regions = new LinkedHashMap<>();
+    row.copies()
+        .forEach(
+            (region, copy) -> {
+              if (copy.state().is(ImageStatus.UNREACHABLE)) {
+                // The reason names the region, and is the same for all its versions.
+                copy.reason().filter(reason -> !notes.contains(reason)).ifPresent(notes::add);
+              } else if (copy.reason().isPresent()) {
+                regions
+                    .computeIfAbsent(
+                        program.appendRemedy(copy.reason().get(), copy.remedy()),
+                        reason -> new ArrayList<>())
+                    .add(region);
+              }
+            });
+    regions.forEach(
+        (reason, where) ->
+            notes.add("%s in %s: %s".formatted(name, String.join(", ", where), reason)));
+  }
+
+  /** Returns a text such as "in 7 d" while the grace period of an expired version runs. */
+  static Optional<String> timeUntilDeletion(VersionJson version, Instant now) {
+    return version.deleteAt().filter(now::isBefore).map(at -> QuantityFormat.age(at, now));
+  }
+
+  /** One line about the rule of a name, if it has one. */
+  static Optional<String> rule(NameJson named) {
+    return named
+        .rule()
+        .map(rule -> named.name() + " goes to " + rule(rule) + unsignedLatest(named));
+  }
+
+  private static String rule(NameJson.Rule rule) {
+    String except =
+        rule.excluded().map(some -> " (except %s)".formatted(DisplayText.list(some))).orElse("");
+    List<String> regions =
+        new ArrayList<>(rule.allRegions() ? List.of("all regions" + except) : List.of());
+    for (RuleRegion region : rule.regions()) {
+      if (!rule.allRegions() || region.optional() || region.keyId().isPresent()) {
+        regions.add(
+            region.region()
+                + (region.keyId().isPresent() ? "=" + region.keyName() : "")
+                + (region.optional() ? " (optional)" : ""));
+      }
+    }
+    String grace = QuantityFormat.duration(rule.graceSeconds());
+    StringBuilder kept = new StringBuilder(rule.keep().map(String::valueOf).orElse("all"));
+    rule.keepIn().forEach((region, count) -> kept.append(",%s=%d".formatted(region, count)));
+    String wait = rule.maxWaitSeconds().map(QuantityFormat::duration).orElse("forever");
+    return (regions.isEmpty() ? "no region" : String.join(", ", regions))
+        + (rule.keep().isEmpty() && rule.keepIn().isEmpty()
+            ? "; keeps all versions"
+            : "; keeps %s, deletes older ones after %s".formatted(kept, grace))
+        + (rule.maxWaitSeconds().equals(Optional.of(NameJson.Rule.USUAL_WAIT_SECONDS))
+            ? ""
+            : "; waits %s for an absent region".formatted(wait))
+        + rule.trust()
+            .map(
+                keys ->
+                    "; needs the signature of "
+                        + keys.stream()
+                            .map(key -> key.name().orElse(key.fingerprint()))
+                            .collect(Collectors.joining(" or ")))
+            .orElse("")
+        + (rule.manual() ? "; manual release" : "")
+        + rule.transfer().map(mode -> "; " + mode + " transfer").orElse("")
+        + (rule.held() ? "; releases and deletions wait for confirm-restore" : "");
+  }
+
+  static String latest(NameJson named) {
+    return named
+        .latest()
+        .map(number -> "latest is %s:%s%s".formatted(named.name(), number, unsignedLatest(named)))
+        .orElse(named.name() + " has no released version");
+  }
+
+  /** Returns a warning if no current key of the rule has signed the latest version. */
+  private static String unsignedLatest(NameJson named) {
+    List<String> keys =
+        named.rule().flatMap(NameJson.Rule::trust).orElse(List.of()).stream()
+            .map(NameJson.TrustedKey::fingerprint)
+            .toList();
+    return named.versions().stream()
+        .filter(version -> version.latest() && !keys.isEmpty())
+        .filter(
+            version ->
+                version.signatures().orElse(List.of()).stream()
+                    .noneMatch(each -> keys.contains(each.signer())))
+        .findFirst()
+        .map(
+            version ->
+                "; hosts with --trust refuse %s:%d until a key of the rule signs it with 'image sign'"
+                    .formatted(named.name(), version.version()))
+        .orElse("");
+  }
+}

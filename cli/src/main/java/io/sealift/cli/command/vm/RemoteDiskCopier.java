@@ -1,0 +1,82 @@
+package io.sealift.cli.command.vm;
+
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.client.format.VmDiskWriter;
+import io.sealift.client.nbd.NbdAddress;
+import io.sealift.client.nbd.PrivateNbdServer;
+import io.sealift.client.remote.RemoteDisk;
+import io.sealift.client.transfer.TransferProgress;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes a disk to {@code qemu-img}, and notes the progress and the reason of a failed read.
+ * Thread-safe.
+ */
+final class RemoteDiskCopier implements FileDisk.SparseFile {
+  private final RemoteDisk disk;
+  private final AtomicLong readBytes = new AtomicLong();
+  private final AtomicReference<@Nullable FailureException> failure = new AtomicReference<>();
+
+  RemoteDiskCopier(RemoteDisk disk) {
+    this.disk = disk;
+  }
+
+  void writeTo(VmDiskWriter writer, TransferProgress progress)
+      throws IOException, InterruptedException, FailureException {
+    long total = dataBytes();
+    try (PrivateNbdServer server = new PrivateNbdServer(this)) {
+      try {
+        writer.copy(
+            new NbdAddress("", server.socket()),
+            sizeBytes(),
+            () -> progress.report(Math.min(total, readBytes.get()), total));
+      } catch (IOException e) {
+        FailureException reason = failure.get();
+        if (reason != null && reason.code() != FailureCode.CANCELLED) {
+          throw reason;
+        }
+        throw e;
+      }
+    }
+    progress.report(total, total);
+  }
+
+  private long dataBytes() {
+    long bytes = 0;
+    for (long start = nextData(0); start < sizeBytes(); start = nextData(endOfData(start))) {
+      bytes += endOfData(start) - start;
+    }
+    return bytes;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return disk.sizeBytes();
+  }
+
+  @Override
+  public void read(long position, byte[] into, int offset, int length) throws FailureException {
+    try {
+      disk.read(position, into, offset, length);
+      readBytes.addAndGet(length);
+    } catch (FailureException e) {
+      failure.compareAndSet(null, e);
+      throw e;
+    }
+  }
+
+  @Override
+  public long nextData(long position) {
+    return disk.nextData(position);
+  }
+
+  @Override
+  public long endOfData(long position) {
+    return disk.endOfData(position);
+  }
+}

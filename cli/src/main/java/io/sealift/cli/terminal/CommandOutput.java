@@ -1,0 +1,100 @@
+package io.sealift.cli.terminal;
+
+import io.sealift.client.ApiJson;
+import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.message.TextSanitizer;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * Prints a command's results on standard output: one JSON object or text for people, never both. As
+ * a mixin, it gives the command the option {@code --json}.
+ */
+public final class CommandOutput {
+  // The order puts it after the options of the command in the help.
+  @Option(names = "--json", order = 1, description = "Print one JSON object and nothing else.")
+  private boolean asJson;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  private boolean hasPrinted;
+  private IntSupplier columns = () -> Integer.MAX_VALUE;
+
+  /** Makes tables fit this width. It is asked for only when a table is printed. */
+  public void fitTo(IntSupplier width) {
+    columns = width;
+  }
+
+  /** The width for tables. A pipe or a file has no limit. */
+  public int columns() {
+    return columns.getAsInt();
+  }
+
+  /** Whether the user asked for one JSON object and nothing else. */
+  public boolean asJson() {
+    return asJson;
+  }
+
+  /**
+   * With {@code --json}, prints the fields of these records and maps as one object. A later field
+   * replaces an earlier one. An answer of the coordinator keeps the fields that its record lacks.
+   */
+  public void result(Object... parts) {
+    if (asJson) {
+      print(TextSanitizer.escapedJson(ApiJson.line(ApiJson.merged(parts))));
+    }
+  }
+
+  /** With {@code --json}, prints a failure as the one object, unless a result came before it. */
+  public void failure(ExitCode code, String message) {
+    if (!hasPrinted) {
+      result(Map.of("error", new ErrorFields(code.value(), message)));
+    }
+  }
+
+  /**
+   * Like {@link #failure}, for a command line whose parsing may have ended before {@code --json}.
+   */
+  public void usageFailure(List<String> arguments, String message) {
+    asJson = arguments.contains("--json");
+    failure(ExitCode.USAGE, message);
+  }
+
+  private record ErrorFields(int exitCode, String message) {}
+
+  /** Writes command lines that the user can paste. */
+  public CommandHints program() {
+    return CommandHints.of(command);
+  }
+
+  /** Prints a line, except with {@code --json}. */
+  public void line(String text) {
+
+    if (!asJson) {
+      print(TextSanitizer.printable(text));
+    }
+  }
+
+  private void print(String line) {
+    PrintWriter out = command.commandLine().getOut();
+    hasPrinted = true;
+    out.println(line);
+    out.flush();
+  }
+
+  /** Prints a table with a header, except with {@code --json}. */
+  public void table(List<String> head, List<List<String>> rows) {
+    table(new TerminalTable(head, rows));
+  }
+
+  /** Prints a table, except with {@code --json}. */
+  public void table(TerminalTable table) {
+    table.lines(columns()).forEach(this::line);
+  }
+}

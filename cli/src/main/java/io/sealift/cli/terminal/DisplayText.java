@@ -1,0 +1,69 @@
+package io.sealift.cli.terminal;
+
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.FailureCode;
+import io.sealift.protocol.api.AccessScopeJson;
+import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.OpenEnum;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The words for people in place of the API's constants. */
+public final class DisplayText {
+  private static final Map<String, String> CONSTANTS =
+      Map.of(
+          "PREFLIGHT", "checking",
+          "COMMITTING", "finishing",
+          "CREATE_FAILED", "failed",
+          "PENDING_DELETION", "deletion scheduled");
+
+  private DisplayText() {}
+
+  /** The words for a constant, with the note after it: {@code checking} for {@code PREFLIGHT}. */
+  public static String constant(String name) {
+    int end = name.indexOf(' ');
+    String note = end < 0 ? "" : name.substring(end);
+    String constant = name.substring(0, name.length() - note.length());
+    String words = constant.toLowerCase(Locale.ROOT).replace('_', ' ');
+    return CONSTANTS.getOrDefault(constant, words) + note;
+  }
+
+  public static String constant(OpenEnum<?> constant) {
+    return constant(constant.text());
+  }
+
+  /**
+   * Returns a job's display state. The API calls paused and waiting jobs running, which would
+   * mislead users.
+   */
+  public static String state(JobJson job) {
+    if (job.targets().stream()
+        .flatMap(target -> target.waitingReason().stream())
+        .anyMatch(reason -> reason.code().is(FailureCode.NO_DATA))) {
+      return "waiting";
+    }
+    return job.paused().orElse(false) ? "paused" : constant(job.state());
+  }
+
+  /** The scope of an access key, as {@code pull web in south}. */
+  public static String scope(AccessScopeJson scope) {
+    return constant(scope.allow())
+        + (scope.images().isEmpty() ? "" : " " + list(scope.images()))
+        + (scope.regions().isEmpty() ? "" : " in " + list(scope.regions()));
+  }
+
+  /** Joins the items with commas. */
+  public static String list(Collection<?> items) {
+    return items.stream().map(Object::toString).collect(Collectors.joining(", "));
+  }
+
+  /** The end of an access key, as {@code in 89 d 23 h} or {@code expired}. */
+  public static String expiry(Instant time, Instant now) {
+    long left = Duration.between(now, time).toSeconds();
+    return left > 0 ? "in " + QuantityFormat.duration(left) : "expired";
+  }
+}

@@ -1,0 +1,107 @@
+package io.sealift.client;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Signals to other processes that a trial cluster is starting or listening. The signal is a lock on
+ * one byte of a file, so the kernel ends it when the process ends. Safe for use by many threads.
+ */
+public final class ClusterStatusLock implements Closeable {
+  /**
+   * The locked byte of each file that this process has locked. Closing any other channel to such a
+   * file would release the lock.
+   */
+  private static final Map<Path, Long> OWN = new HashMap<>();
+
+  private final Path file;
+  private final long position;
+  private @Nullable FileChannel channel;
+  private @Nullable Path locked;
+
+  private ClusterStatusLock(Path file, long position) {
+    this.file = file;
+    this.position = position;
+  }
+
+  /** The cluster is starting, so commands should wait for it. */
+  public static ClusterStatusLock starting(Path directory) {
+    return new ClusterStatusLock(directory.resolve("start.lock"), 0);
+  }
+
+  /**
+   * Returns the signal that the cluster owns this port. While it is unset, another local user could
+   * be listening there.
+   */
+  public static ClusterStatusLock listening(Path directory, int port) {
+    return new ClusterStatusLock(directory.resolve("port.lock"), port);
+  }
+
+  /** Sets the signal until {@link #close}. A failure is logged, and stops no cluster. */
+  public ClusterStatusLock set() {
+    synchronized (OWN) {
+      try {
+        channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock unused = channel.lock(position, 1, false);
+        locked = file.toRealPath();
+        OWN.put(locked, position);
+      } catch (IOException e) {
+        // No static logger: commands that only read the signal must not wait for logging to
+        // initialize.
+        LoggerFactory.getLogger(ClusterStatusLock.class)
+            .atWarn()
+            .setCause(e)
+            .log("cannot lock a file");
+      }
+    }
+    return this;
+  }
+
+  /** Whether a cluster has ever set this kind of signal in the directory. */
+  public boolean isInUse() {
+    return Files.isRegularFile(file);
+  }
+
+  /** Whether any process sets the signal now. False if the file cannot be read. */
+  public boolean isSet() {
+    if (!isInUse()) {
+      return false;
+    }
+    synchronized (OWN) {
+      try {
+        @Nullable Long own = OWN.get(file.toRealPath());
+        return own != null ? own == position : isLockedByAnotherProcess();
+      } catch (IOException e) {
+        return false;
+      }
+    }
+  }
+
+  private boolean isLockedByAnotherProcess() throws IOException {
+    try (FileChannel probe = FileChannel.open(file)) {
+      return probe.tryLock(position, 1, true) == null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    synchronized (OWN) {
+      if (locked != null) {
+        OWN.remove(locked, position);
+        locked = null;
+      }
+      if (channel != null) {
+        channel.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.sealift.client.disk;
+
+import com.sun.jna.LastErrorException;
+import io.sealift.client.format.DiskSource;
+import java.io.File;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds out whether a running QEMU uses a file or block device. QEMU locks byte 100 + n of a disk
+ * for each permission n that it has, and byte 200 + n for each permission that it denies to others.
+ * A check takes no lock, and needs only the right to read. It finds no locks on other systems than
+ * Linux. Thread-safe.
+ */
+public final class QemuImageLock {
+  private static final Range ANY_USE = new Range(100, 299);
+
+  /** The permissions "write", "write unchanged" and "resize". */
+  private static final Range WRITING = new Range(101, 103);
+
+  // From asm-generic/fcntl.h: two commands, two types of locks, and the layout of struct flock.
+  private static final int F_OFD_GETLK = 36;
+  private static final int F_OFD_SETLK = 37;
+  private static final short F_WRLCK = 1;
+  private static final short F_UNLCK = 2;
+  private static final int FLOCK_BYTES = 32;
+  private static final int FLOCK_START = 8;
+  private static final int FLOCK_LENGTH = 16;
+
+  private static final Path LOCKS = Path.of("/proc/locks");
+  private static final File PROCESSES = new File("/proc");
+
+  /**
+   * Local file systems, for which {@code /proc/locks} is complete. For NFS, it lacks other clients'
+   * locks.
+   */
+  private static final Set<String> LOCAL = Set.of("ext4", "xfs", "btrfs", "zfs", "tmpfs");
+
+  private record Range(long first, long last) {}
+
+  private QemuImageLock() {}
+
+  /**
+   * Checks a file or device that will be replaced or written. No VM may have it open, not even as a
+   * backing file. A missing file passes.
+   *
+   * @throws LocalFileException.InUse if a VM uses it
+   * @throws AccessDeniedException if the user cannot read it, so that its locks are unknown
+   */
+  public static void requireUnused(Path disk) throws IOException {
+    if (isLocked(disk, ANY_USE)) {
+      throw new LocalFileException.InUse(
+          "%s is in use by a VM; stop the VM, or choose another output".formatted(disk));
+    }
+  }
+
+  /**
+   * Checks a file or device that will be read. VMs may read it too, as they read a backing file. A
+   * missing file passes.
+   *
+   * @throws LocalFileException.InUse if a VM can write it
+   * @throws AccessDeniedException if the user cannot read it
+   */
+  public static void requireUnwritten(Path disk, Path shown) throws IOException {
+    if (isLocked(disk, WRITING)) {
+      throw new LocalFileException.InUse(
+          "%s is in use by a VM; stop the VM, or import a snapshot of the disk".formatted(shown));
+    }
+  }
+
+  private static boolean isLocked(Path disk, Range range) throws IOException {
+    if (!System.getProperty("os.name", "").equals("Linux")
+        || !Files.exists(disk)
+        || !(Files.isRegularFile(disk) || DiskSource.isBlockDevice(disk))) {
+      return false;
+    }
+    if (!Files.isReadable(disk)) {
+      throw new AccessDeniedException(disk.toString());
+    }
+    if (DiskSource.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
+      return true;
+    }
+    // Reads the list of locks, because that is faster than loading the native library.
+    if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
+      return false;
+    }
+    try {
+      return ask(disk, range);
+    } catch (LastErrorException | LinkageError e) {
+      return Files.isReadable(LOCKS) && isListed(disk, range);
+    }
+  }
+
+  /**
+   * A lock belongs to one device file, and libvirt gives each VM its own /dev. So this looks at the
+   * open files of all processes. Only root sees those of other users.
+   */
+  private static boolean isLockedUnderAnotherName(Path device, Range range) {
+    for (File process : entries(PROCESSES)) {
+      for (File facts : entries(new File(process, "fdinfo"))) {
+        Path open = process.toPath().resolve("fd/" + facts.getName());
+        try {
+          if (hasLock(facts.toPath(), "\\d+", range)
+              && DiskSource.isBlockDevice(open)
+              && BlockDevice.overlap(device, open)) {
+            return true;
+          }
+        } catch (IOException e) {
+          // The process has closed the file, or belongs to another user.
+        }
+      }
+    }
+    return false;
+  }
+
+  private static File[] entries(File directory) {
+    return Objects.requireNonNullElse(directory.listFiles(), new File[0]);
+  }
+
+  /** Whether the file is on a local file system. False if unknown, as in a chroot. */
+  private static boolean isLocal(Path file) {
+    try {
+      String device = BlockDevice.majorAndMinor((long) Files.getAttribute(file, "unix:dev"));
+      Matcher mount =
+          Pattern.compile("(?m)^\\d+ \\d+ " + device + " .* - (\\S+)")
+              .matcher(Files.readString(BlockDevice.MOUNTS));
+      return Files.isReadable(LOCKS) && mount.find() && LOCAL.contains(mount.group(1));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Whether {@code /proc/locks} lists a lock in this range. Matches only the inode, because btrfs
+   * reports another device number there.
+   */
+  private static boolean isListed(Path disk, Range range) throws IOException {
+    return hasLock(LOCKS, String.valueOf(Files.getAttribute(disk, "unix:ino")), range);
+  }
+
+  private static boolean hasLock(Path list, String inodePattern, Range range) throws IOException {
+    Matcher lock =
+        Pattern.compile("ADVISORY .*:" + inodePattern + " (\\d+) (\\d+)")
+            .matcher(Files.readString(list));
+    while (lock.find()) {
+      if (Long.parseLong(lock.group(1)) <= range.last()
+          && Long.parseLong(lock.group(2)) >= range.first()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Tests for a lock with {@code F_OFD_GETLK}. Java could only try to take the lock, which needs
+   * write access.
+   */
+  private static boolean ask(Path disk, Range range) {
+    byte[] bytes = writeLock(range);
+    int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);
+    try {
+      Libc.fcntl(descriptor, F_OFD_GETLK, bytes);
+      return ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getShort(0) != F_UNLCK;
+    } finally {
+      Libc.close(descriptor);
+    }
+  }
+
+  /**
+   * Keeps VMs from starting with a disk, until this writable descriptor of it is closed.
+   *
+   * @throws LastErrorException if a VM uses it
+   */
+  static void hold(int descriptor) {
+    Libc.fcntl(descriptor, F_OFD_SETLK, writeLock(ANY_USE));
+  }
+
+  private static byte[] writeLock(Range range) {
+    return ByteBuffer.allocate(FLOCK_BYTES)
+        .order(ByteOrder.nativeOrder())
+        .putShort(0, F_WRLCK)
+        .putLong(FLOCK_START, range.first())
+        .putLong(FLOCK_LENGTH, range.last() - range.first() + 1)
+        .array();
+  }
+}

@@ -1,0 +1,169 @@
+package io.sealift.client.download;
+
+import io.sealift.client.nbd.NbdAddress;
+import io.sealift.net.dial.Urls;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An HTTP or HTTPS URL. Its credentials and its query are secret: {@link #toString} and all
+ * messages leave them out. Immutable.
+ */
+public final class DownloadUrl {
+  private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]+://");
+  private static final Pattern URL =
+      Pattern.compile("(?is)(https?://)(?:([^/?#]*)@)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
+
+  /**
+   * An ambiguous URL: it has either a password with a slash, or a port and a path with an at sign.
+   */
+  private static final String UNCLEAR = "://[^/?#@:]*:[^/?#@]*/[^?#]*@";
+
+  private static final int MAX_PORT = 65_535;
+
+  private final URI target;
+  private final String shown;
+  private final Optional<String> credentials;
+
+  private DownloadUrl(URI target, String shown, Optional<String> credentials) {
+    this.target = target;
+    this.shown = shown;
+    this.credentials = credentials;
+  }
+
+  /** Whether an argument is meant as a URL, of any scheme. */
+  public static boolean isUrl(String text) {
+    return SCHEME.matcher(text).lookingAt();
+  }
+
+  /**
+   * Reads a URL.
+   *
+   * @throws IllegalArgumentException if it is malformed or has another scheme; the message does not
+   *     repeat it
+   */
+  public static DownloadUrl parse(String text) {
+    if (text.matches("(?s)\\w+" + UNCLEAR + ".*")) {
+      throw new IllegalArgumentException(
+          "the URL is ambiguous; write / in a password as %2F, and @ in a path as %40");
+    }
+    return read(text);
+  }
+
+  private static DownloadUrl read(String text) {
+    Matcher parts = URL.matcher(text);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException("only https:// and http:// URLs are supported");
+    }
+    String shown = parts.group(1).toLowerCase(Locale.ROOT) + escaped(parts.group(3));
+    try {
+      URI target = new URI(shown + escaped(Objects.requireNonNullElse(parts.group(4), "")));
+      if (target.getHost() == null || target.getPort() > MAX_PORT) {
+        throw new URISyntaxException("", "no host");
+      }
+      return new DownloadUrl(
+          target, shown, Optional.ofNullable(parts.group(2)).map(Urls::credentials));
+    } catch (URISyntaxException | IllegalArgumentException e) {
+      // The cause is left out, because its message contains the URL.
+      throw new IllegalArgumentException(
+          "the URL is malformed; check its host, and percent-encode special characters");
+    }
+  }
+
+  /** Replaces the secrets of a URL in an argument by placeholders. */
+  public static String withoutSecrets(String argument) {
+    if (NbdAddress.isSupportedUrl(argument.replaceFirst("^--[a-z-]+=", ""))) {
+      return argument;
+    }
+    return argument
+        .replaceFirst(UNCLEAR + "|://[^/?#]*@", "://USER:PASSWORD@")
+        .replaceFirst("(?s)(://[^?#]*)[?#].*", "$1?QUERY");
+  }
+
+  /** Hides the secrets of all URLs that a message repeats from these arguments. */
+  public static String withoutSecrets(String message, String[] arguments) {
+    String safe = message;
+    for (String argument : arguments) {
+      if (argument.contains("://")) {
+        String url = argument.substring(argument.indexOf("://"));
+        safe = safe.replace(url, withoutSecrets(url));
+      }
+    }
+    return safe;
+  }
+
+  /** Percent-encodes the characters that browsers and servers tolerate but {@link URI} rejects. */
+  private static String escaped(String text) {
+    StringBuilder escaped = new StringBuilder();
+    for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+      boolean isPlain = each > ' ' && "\"<>\\^`{|}".indexOf(each) < 0;
+      escaped.append(isPlain ? Character.toString(each) : "%%%02X".formatted(each));
+    }
+    return escaped.toString();
+  }
+
+  /**
+   * The target of a redirect. It keeps the credentials only for the same scheme, host and port.
+   *
+   * @throws IllegalArgumentException if the target is malformed, or leads from HTTPS to HTTP
+   */
+  DownloadUrl redirected(String location) {
+    String origin = target.getScheme() + "://" + target.getRawAuthority();
+    String path = target.getRawPath().isEmpty() ? "/" : target.getRawPath();
+    String absolute;
+    if (isUrl(location)) {
+      absolute = location;
+    } else if (location.startsWith("/")) {
+      absolute = (location.startsWith("//") ? target.getScheme() + ":" : origin) + location;
+    } else {
+      absolute =
+          origin
+              + (location.startsWith("?") ? path : path.substring(0, path.lastIndexOf('/') + 1))
+              + location;
+    }
+    DownloadUrl next = read(absolute);
+    if (isSecure() && !next.isSecure()) {
+      throw new IllegalArgumentException("it leads from https to http");
+    }
+    boolean isSameServer =
+        isSecure() == next.isSecure()
+            && target.getHost().equalsIgnoreCase(next.target.getHost())
+            && Urls.port(target) == Urls.port(next.target);
+    URI normal = next.target.getRawPath().contains("./") ? next.target.normalize() : next.target;
+    return new DownloadUrl(
+        normal,
+        next.shown,
+        isSameServer ? next.credentials.or(() -> credentials) : next.credentials);
+  }
+
+  public boolean isSecure() {
+    return target.getScheme().equals("https");
+  }
+
+  /** The last part of the path, decoded; empty if the path ends with a slash. */
+  public String fileName() {
+    return Urls.decoded(target.getRawPath().substring(target.getRawPath().lastIndexOf('/') + 1));
+  }
+
+  /** The URL to request: with the query, without the credentials. */
+  URI target() {
+    return target;
+  }
+
+  /** The value of the header {@code Authorization}, if the URL has credentials. */
+  Optional<String> authorization() {
+    return credentials.map(Urls::basic);
+  }
+
+  /** The URL without its secrets and its fragment. */
+  @Override
+  public String toString() {
+    return shown;
+  }
+}

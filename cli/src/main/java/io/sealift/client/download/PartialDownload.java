@@ -1,0 +1,123 @@
+package io.sealift.client.download;
+
+import io.sealift.client.ClientCodec;
+import io.sealift.runtime.file.StateFile;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The bytes of a download so far, and a state file beside them. The state counts only bytes that
+ * are on the disk for sure, so a power failure leaves no wrong ones. Confined to one thread.
+ *
+ * <p>Writes throw {@link UncheckedIOException}, so that no retry takes them for a failure of the
+ * network.
+ */
+final class PartialDownload implements AutoCloseable {
+  private static final long SAVE_EVERY_BYTES = 128 << 20;
+
+  /** Not a channel, because an interrupt would close that. */
+  private final RandomAccessFile content;
+
+  private final StateFile<State> stateFile;
+  private final String checksum;
+  private String validator = "";
+  private long total = -1;
+  private long size;
+  private long saved;
+
+  /**
+   * Opens or creates the file. The caller has its lock.
+   *
+   * @param checksum the expected one, or an empty text; bytes for another checksum are dropped
+   */
+  PartialDownload(Path file, String checksum) throws IOException {
+    this.stateFile = ClientCodec.file(file.resolveSibling(".state.json"), State.class);
+    this.checksum = checksum;
+    Optional<State> earlier =
+        stateFile
+            .readOrEmpty()
+            .filter(
+                state ->
+                    state.checksum().equals(checksum)
+                        && state.bytes() > 0
+                        && state.bytes() <= file.toFile().length());
+    if (earlier.isPresent()) {
+      validator = earlier.get().validator();
+      total = earlier.get().total();
+      size = earlier.get().bytes();
+      saved = size;
+    } else {
+      Files.deleteIfExists(stateFile.path());
+    }
+    content = new RandomAccessFile(file.toFile(), "rw");
+    // Truncates only if needed, because a new modification time would make the import take it for
+    // another file.
+    if (content.length() > size) {
+      content.setLength(size);
+    }
+    content.seek(size);
+  }
+
+  private record State(String checksum, String validator, long total, long bytes) {}
+
+  long size() {
+    return size;
+  }
+
+  /** The size of the whole file, or -1 if the server has not told it. */
+  long total() {
+    return total;
+  }
+
+  /** The server's strong ETag or time of the last change for these bytes, or an empty text. */
+  String validator() {
+    return validator;
+  }
+
+  /** Truncates the file to restart the download, and records the new validator and total size. */
+  void restart(String newValidator, long newTotal) {
+    validator = newValidator;
+    total = newTotal;
+    size = 0;
+    try {
+      save();
+      content.setLength(0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void append(ByteBuffer bytes) {
+    try {
+      content.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+      size += bytes.remaining();
+      if (size - saved >= SAVE_EVERY_BYTES) {
+        save();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void complete() {
+    total = size;
+  }
+
+  private void save() throws IOException {
+    content.getFD().sync();
+    stateFile.write(new State(checksum, validator, total, size));
+    saved = size;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (content) {
+      save();
+    }
+  }
+}

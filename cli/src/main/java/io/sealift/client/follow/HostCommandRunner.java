@@ -1,0 +1,154 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.ApiJson;
+import io.sealift.runtime.privilege.Subprocesses;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Runs the programs of platforms, without a terminal and without input. One thread uses it.
+ *
+ * @param directory private to one entry; the programs start in it
+ */
+public record HostCommandRunner(Path directory, Map<String, String> environment) {
+  /** Directories to append to {@code PATH}, because cron's lacks the one with {@code qm}. */
+  private static final List<String> SYSTEM_FOLDERS =
+      List.of("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin");
+
+  /** The variables with secrets by which a program reaches its server, as regular expressions. */
+  private static final Map<String, String> NEEDED_SECRETS =
+      Map.of(
+          "openstack",
+          "OS_.*|(?i:.*_proxy)",
+          "incus",
+          "INCUS_.*|(?i:.*_proxy)",
+          // The credential helpers of registries log in to their clouds.
+          "skopeo",
+          "(AWS|AZURE|GOOGLE|REGISTRY)_.*|(?i:.*_proxy)");
+
+  /**
+   * How many final output lines an error quotes. Proxmox prints a status and its usage after the
+   * cause.
+   */
+  private static final int QUOTED_LINES = 5;
+
+  private static final int QUOTED_LINE_CHARS = 160;
+
+  /** What a program has printed. */
+  record Output(String out, String errors) {
+    /** The end of the errors, or else of the output, without lines of progress. */
+    String reason() {
+      List<String> said =
+          (errors.isBlank() ? out : errors)
+              .lines()
+              .map(String::strip)
+              .filter(line -> !line.isEmpty() && !line.startsWith("transferred "))
+              .map(
+                  line ->
+                      line.length() > QUOTED_LINE_CHARS
+                          ? line.substring(0, QUOTED_LINE_CHARS) + "..."
+                          : line)
+              .toList();
+      return String.join(" | ", said.subList(Math.max(0, said.size() - QUOTED_LINES), said.size()));
+    }
+  }
+
+  /**
+   * Runs a program, and returns its standard output.
+   *
+   * @throws IOException if the program is missing or exits with an error; the message quotes its
+   *     last lines
+   */
+  public String run(String... words) throws IOException, InterruptedException {
+    return run(List.of(words)).out();
+  }
+
+  Output run(List<String> words) throws IOException, InterruptedException {
+    String needed = NEEDED_SECRETS.getOrDefault(words.get(0), "");
+    Process process =
+        builder(words, name -> !Subprocesses.isSecret(name) || name.matches(needed)).start();
+    // Capture the output in memory, because a rollback must also work on a full disk.
+    ProcessOutputCollector out = new ProcessOutputCollector(process.getInputStream());
+    ProcessOutputCollector errors = new ProcessOutputCollector(process.getErrorStream());
+    int code = await(process);
+    Output output = new Output(out.afterExit(), errors.afterExit());
+    if (code != 0) {
+      throw new IOException(
+          "%s %s has failed with exit code %d: %s"
+              .formatted(words.get(0), words.get(1), code, output.reason()));
+    }
+    return output;
+  }
+
+  /** Runs a program that prints a JSON array. The records name its fields in lower case. */
+  <T> List<T> rows(Class<T> type, String... words) throws IOException, InterruptedException {
+    return ApiJson.decodeRows(run(words), type, words[0]);
+  }
+
+  /** Runs a program that prints one JSON object. */
+  <T> T row(Class<T> type, String... words) throws IOException, InterruptedException {
+    return ApiJson.decodeRows("[" + run(words) + "]", type, words[0]).get(0);
+  }
+
+  /** Runs the user's program. All its output goes to standard error, and into no report. */
+  void runHook(String program, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    // A hook keeps all variables, because it may call Sealift or any platform.
+    ProcessBuilder hook =
+        builder(List.of("sh", "-c", "exec \"$0\" >&2", find(program).toString()), name -> true);
+    hook.environment().putAll(variables);
+    int code = await(hook.redirectError(Redirect.INHERIT).start());
+    if (code != 0) {
+      throw new IOException("%s has failed with exit code %d".formatted(program, code));
+    }
+  }
+
+  /**
+   * Returns the absolute path of a program, as a shell would find it. For root, it never returns a
+   * program that another user could replace.
+   */
+  public Path find(String program) throws IOException {
+    return Subprocesses.find(program, searchPath());
+  }
+
+  private String searchPath() {
+    return environment.getOrDefault("PATH", "") + ":" + String.join(":", SYSTEM_FOLDERS);
+  }
+
+  /**
+   * The {@code PATH} for programs and timers: the folders in which {@link #find} would accept a
+   * program.
+   */
+  String path() throws IOException {
+    return Subprocesses.trusted(searchPath());
+  }
+
+  private ProcessBuilder builder(List<String> words, Predicate<String> isNeeded)
+      throws IOException {
+    List<String> line = new ArrayList<>(words);
+    line.set(0, find(words.get(0)).toString());
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    variables.putAll(environment);
+    variables.put("PATH", searchPath());
+    return Subprocesses.builder(line, variables, isNeeded)
+        .directory(directory.toFile())
+        .redirectInput(new File("/dev/null"));
+  }
+
+  private static int await(Process process) throws InterruptedException {
+    try {
+      return process.waitFor();
+    } catch (InterruptedException e) {
+      process.descendants().forEach(ProcessHandle::destroy);
+      process.destroy();
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.client.follow;
+
+import io.sealift.protocol.view.DecisionStamp;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * An ownership tag: text on a platform's template that records that Sealift created it, and from
+ * which version. Clones inherit the text of their template, so the text also names something that a
+ * clone does not inherit, such as a UUID.
+ *
+ * @param image as the user has named it, without a version
+ * @param name the name on the platform
+ * @param content changes with the build, the destination and the settings
+ * @param seen the last decision about the image when the object was made. A host that has lost its
+ *     files still knows this one
+ */
+public record OwnershipTag(
+    String image, int version, String name, String content, DecisionStamp seen) {
+  private static final Pattern TEXT =
+      Pattern.compile(
+          "sealift (\\S+):([0-9]{1,9}) as (\\S+) content (\\S+) object (\\S+)"
+              + " seen ([0-9]{1,18})-([0-9]{1,18})");
+
+  /**
+   * Parses the ownership tag in a text. Ignores tags of other objects, such as one that a clone
+   * inherited.
+   */
+  static Optional<OwnershipTag> in(String text, String object) {
+    return TEXT.matcher(text)
+        .results()
+        .filter(parts -> parts.group(5).equals(object))
+        .map(
+            it ->
+                new OwnershipTag(
+                    it.group(1),
+                    Integer.parseInt(it.group(2)),
+                    it.group(3),
+                    it.group(4),
+                    new DecisionStamp(Long.parseLong(it.group(6)), Long.parseLong(it.group(7)))))
+        .findFirst();
+  }
+
+  String text(String object) {
+    return "sealift %s as %s content %s object %s seen %s-%s"
+        .formatted(source(), name, content, object, seen.journal(), seen.sequence());
+  }
+
+  /**
+   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each
+   * pass would add a template that it cannot recognize.
+   */
+  void requireReadable() throws IOException {
+    if (!in(text("object"), "object").equals(Optional.of(this))) {
+      throw new IOException(
+          "the cluster offers %s with an impossible number or time; tell your administrator, because the head office may be compromised"
+              .formatted(source()));
+    }
+  }
+
+  /** Whether both describe the same template, whenever they were written. */
+  boolean isSameAs(OwnershipTag other) {
+    return source().equals(other.source())
+        && name.equals(other.name)
+        && content.equals(other.content);
+  }
+
+  /** Returns the image's name and version, such as {@code web:7}. */
+  String source() {
+    return image + ":" + version;
+  }
+
+  /**
+   * Names a template that is not the current one, as {@code web.v7}. The form {@code web-7} would
+   * clash with typical VM names.
+   */
+  String numberedName() {
+    return name + ".v" + version;
+  }
+}

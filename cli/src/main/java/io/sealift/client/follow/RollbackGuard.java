@@ -1,0 +1,189 @@
+package io.sealift.client.follow;
+
+import io.sealift.client.ClientCodec;
+import io.sealift.client.follow.TemplatePlatform.Template;
+import io.sealift.client.report.UserMessages;
+import io.sealift.protocol.view.DecisionStamp;
+import io.sealift.protocol.view.NameHistory;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Protects against rollback attacks with a high-water mark: the newest coordinator decision about
+ * an image that this host has seen. A site's agent can replay every text that a coordinator has
+ * ever signed, so a signature alone must not move a template. One thread uses an instance.
+ */
+public final class RollbackGuard {
+  private final StateFile<Saved> file;
+  private final FollowEntry entry;
+  private final boolean acceptsOlder;
+  private final UserMessages notes;
+  private Optional<Saved> saved;
+
+  /**
+   * The content of the file.
+   *
+   * @param version that of the last current template; needed while a switch or a failure leaves
+   *     none current
+   */
+  record Saved(
+      String image,
+      DecisionStamp newest,
+      Optional<Integer> version,
+      Optional<OverruledRange> dropped) {}
+
+  /**
+   * The range of decision stamps that {@code --accept-older} has overruled. They look newer than
+   * the accepted one, so a site could otherwise replay them.
+   */
+  record OverruledRange(DecisionStamp after, DecisionStamp upTo) {
+    boolean contains(DecisionStamp stamp) {
+      return after.isBefore(stamp) && !upTo.isBefore(stamp);
+    }
+  }
+
+  /**
+   * Reads the file. A damaged one counts as none.
+   *
+   * @param acceptsOlder whether the user vouches for the site's present offer
+   */
+  public RollbackGuard(Path file, FollowEntry entry, boolean acceptsOlder, UserMessages notes) {
+    this.file = ClientCodec.file(file, Saved.class);
+    this.entry = entry;
+    this.acceptsOlder = acceptsOlder;
+    this.notes = notes;
+    this.saved = this.file.readOrEmpty().filter(it -> it.image().equals(entry.image()));
+  }
+
+  /**
+   * Returns whether the offered version must become the current template; false if the region is
+   * only behind the host. It saves the decision first, so that a site cannot undo it by breaking
+   * off the download.
+   */
+  boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws IOException {
+    // Fail on a file of a newer release. Ignoring it would let a site replay an old decision.
+    var unused = file.readUnlessDamaged();
+    DecisionStamp stamp = history.stamp();
+    String offer =
+        "region %s offers %s:%d".formatted(entry.region(), entry.image(), latest.image().version());
+    Optional<DecisionStamp> newest = newest(present);
+    Optional<Integer> last = saved.flatMap(Saved::version);
+    if (acceptsOlder) {
+      save(new Saved(entry.image(), stamp, last, overrule(newest, stamp)));
+      return true;
+    }
+    requireCurrent(stamp, newest, offer);
+    if (saved.isEmpty()) {
+      notes.accept(
+          "this host has no record of earlier decisions, so it cannot know whether %s:%d is outdated"
+              .formatted(entry.image(), latest.image().version()));
+    }
+    save(new Saved(entry.image(), stamp, last, dropped()));
+    Optional<OwnershipTag> current =
+        present.stream()
+            .filter(Template::isCurrent)
+            .map(Template::mark)
+            .max(Comparator.comparing(OwnershipTag::version));
+    int own = current.map(OwnershipTag::version).or(() -> last).orElse(0);
+    if (own <= latest.image().version() || history.hasTakenBack(own)) {
+      return true;
+    }
+    if (current.isPresent() && latest.releasedLater().stream().anyMatch(later -> later >= own)) {
+      return false;
+    }
+    boolean isRestored =
+        current.filter(mark -> mark.seen().journal() != stamp.journal()).isPresent();
+    throw new OutdatedVersionException(
+        "%s, but shows no rollback, withdrawal or deletion of %s:%d, so this host does not go back%s"
+            .formatted(
+                offer,
+                entry.image(),
+                own,
+                isRestored
+                    ? "; a restore of the head office may have forgotten that release, so first try 'image release %s:%d' there"
+                        .formatted(entry.image(), own)
+                    : ""));
+  }
+
+  private void requireCurrent(DecisionStamp stamp, Optional<DecisionStamp> newest, String offer)
+      throws OutdatedVersionException {
+    if (dropped().filter(it -> it.contains(stamp)).isPresent()) {
+      throw new OutdatedVersionException(
+          offer + " by a decision that --accept-older has overruled on this host");
+    }
+    if (newest.filter(stamp::isBefore).isPresent()) {
+      throw new OutdatedVersionException(
+          offer
+              + (stamp.journal() == newest.get().journal()
+                  ? ", but this host has seen a later decision; the site's agent is outdated or"
+                      + " hostile"
+                  : ", but this host has seen a later restore of the head office; the site's agent"
+                      + " is outdated or hostile, or the head office's clock was wrong"));
+    }
+  }
+
+  private Optional<OverruledRange> dropped() {
+    return saved.flatMap(Saved::dropped);
+  }
+
+  /**
+   * Returns the newest stamp in the file or in the templates' ownership tags. The file may be lost,
+   * and nodes may share templates.
+   */
+  private Optional<DecisionStamp> newest(List<Template> present) {
+    Stream<DecisionStamp> marked =
+        present.stream()
+            .map(template -> template.mark().seen())
+            .filter(seen -> dropped().map(it -> it.upTo().isBefore(seen)).orElse(true));
+    return Stream.concat(saved.map(Saved::newest).stream(), marked).max(Comparator.naturalOrder());
+  }
+
+  /**
+   * Returns the range of seen stamps that are newer than the accepted one. Future stamps of the
+   * accepted journal stay valid.
+   */
+  private Optional<OverruledRange> overrule(
+      Optional<DecisionStamp> newest, DecisionStamp accepted) {
+    return Stream.concat(newest.stream(), dropped().map(OverruledRange::upTo).stream())
+        .max(Comparator.naturalOrder())
+        .filter(accepted::isBefore)
+        .map(
+            highest ->
+                highest.journal() == accepted.journal()
+                    ? new OverruledRange(accepted, highest)
+                    : new OverruledRange(endOfJournal(accepted), endOfJournal(highest)));
+  }
+
+  private static DecisionStamp endOfJournal(DecisionStamp stamp) {
+    return new DecisionStamp(stamp.journal(), Long.MAX_VALUE);
+  }
+
+  /** Records the version that has become the current template. */
+  void named(int version) {
+    Saved before = saved.orElseThrow();
+    save(new Saved(before.image(), before.newest(), Optional.of(version), before.dropped()));
+  }
+
+  /**
+   * Saves the state. A failure is only a warning, because a rollback must also work on a full disk.
+   */
+  private void save(Saved next) {
+    if (saved.equals(Optional.of(next))) {
+      return;
+    }
+    saved = Optional.of(next);
+    try {
+      Directories.createPrivate(file.path().resolveSibling(""));
+      file.update(next);
+    } catch (IOException e) {
+      notes.warn("cannot save the last decision, so the site could undo it: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.sealift.client.format;
+
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.model.FailureException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+
+/** Reads an untrusted file: never beyond its end, and never much at once. */
+record BoundedImageReader(BoundedImageReader.Source source, long start, long size) {
+  /** The most bytes that one read may return. */
+  static final int MAX_READ = 1 << 20;
+
+  /** Reads like {@link FileChannel#read(ByteBuffer, long)}. */
+  @FunctionalInterface
+  interface Source {
+    int read(ByteBuffer into, long position) throws IOException;
+  }
+
+  BoundedImageReader(FileChannel channel, long start, long size) {
+    this(channel::read, start, size);
+  }
+
+  /** Adapts a disk's bytes, converting read failures to {@link IOException}. */
+  static BoundedImageReader of(FileDisk.SparseFile disk) {
+    Source source =
+        (into, position) -> {
+          byte[] bytes = new byte[into.remaining()];
+          try {
+            disk.read(position, bytes, 0, bytes.length);
+          } catch (FailureException e) {
+            throw new IOException(e.getMessage(), e);
+          }
+          into.put(bytes);
+          return bytes.length;
+        };
+    return new BoundedImageReader(source, 0, disk.sizeBytes());
+  }
+
+  /** Whether the file has {@code length} bytes at the offset. Both arguments may have any value. */
+  boolean holds(long offset, long length) {
+    return offset >= 0 && length >= 0 && length <= size && offset <= size - length;
+  }
+
+  ByteBuffer read(long offset, int length, ByteOrder order)
+      throws IOException, ImageRefusedException {
+    if (length > MAX_READ || !holds(offset, length)) {
+      throw new ImageRefusedException("the file is truncated: its tables continue after its end");
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(length).order(order);
+    while (bytes.hasRemaining()) {
+      if (source.read(bytes, start + offset + bytes.position()) < 0) {
+        throw new ImageRefusedException("the file became shorter while it was inspected");
+      }
+    }
+    return bytes.flip();
+  }
+
+  boolean has(long offset, String ascii) throws IOException, ImageRefusedException {
+    if (!holds(offset, ascii.length())) {
+      return false;
+    }
+    ByteBuffer bytes = read(offset, ascii.length(), ByteOrder.BIG_ENDIAN);
+    for (int i = 0; i < ascii.length(); i++) {
+      if ((bytes.get(i) & 0xff) != ascii.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

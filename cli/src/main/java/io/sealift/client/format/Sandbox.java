@@ -1,0 +1,221 @@
+package io.sealift.client.format;
+
+import io.sealift.runtime.privilege.RootPathChecks;
+import io.sealift.runtime.privilege.Subprocesses;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A bubblewrap sandbox for one run of a program that reads an untrusted file, so that a defect in
+ * the program does no damage (decision 0005). The program has no environment, and limits on memory
+ * and file size. In the sandbox, it also has no terminal, capabilities, network or other files, and
+ * it cannot change its input. Confined to one thread.
+ */
+final class Sandbox implements AutoCloseable {
+  /** Path under which the program writes its output. */
+  static final String OUTPUT = "/dev/fd/1";
+
+  private static final String INPUT = "/input";
+  private static final long PROBE_SECONDS = 30;
+
+  /**
+   * Options of {@code bwrap}. There are no devices, because root could change their modes even
+   * without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
+   */
+  private static final String SANDBOX =
+      """
+      --unshare-all --die-with-parent --new-session --cap-drop ALL --chdir /
+      --ro-bind /usr /usr --ro-bind-try /bin /bin --ro-bind-try /lib /lib
+      --ro-bind-try /lib64 /lib64 --ro-bind-try /etc/ld.so.cache /etc/ld.so.cache
+      --proc /proc --remount-ro /proc
+      --symlink /proc/self/fd /dev/fd --symlink /proc/self/fd/0 /dev/null
+      """;
+
+  private final List<String> sandbox;
+  private final String input;
+  private final Optional<NbdInputServer> served;
+
+  private Sandbox(List<String> sandbox, String input, Optional<NbdInputServer> served) {
+    this.sandbox = sandbox;
+    this.input = input;
+    this.served = served;
+  }
+
+  /** Prepares a run in the sandbox. Ask {@link #sandboxProblem} first. */
+  static Sandbox inSandbox(Path input) throws IOException, InterruptedException {
+    Optional<Path> name = nameOf(input);
+    if (name.isPresent()) {
+      List<String> sandbox = sandbox(name.get());
+      // Without capabilities, root cannot open the files of other users.
+      if (failureOf(sandbox, "/bin/sh", "-c", "exec <" + INPUT).isEmpty()) {
+        return new Sandbox(sandbox, INPUT, Optional.empty());
+      }
+    }
+    // Serve the file over NBD. An inherited descriptor could be reopened for writing through /proc.
+    NbdInputServer served = NbdInputServer.start(input);
+    return new Sandbox(sandbox(served.socket()), INPUT, Optional.of(served));
+  }
+
+  /** Prepares a run in which the program has the rights of this process. */
+  static Sandbox withoutSandbox(Path input) throws IOException {
+    Optional<Path> name = nameOf(input);
+    if (name.isPresent()) {
+      return new Sandbox(List.of(), name.get().toString(), Optional.empty());
+    }
+    NbdInputServer served = NbdInputServer.start(input);
+    return new Sandbox(List.of(), served.socket().toString(), Optional.of(served));
+  }
+
+  /**
+   * Returns the real path to bind-mount. Empty if the file has no safe path, or is a device, which
+   * a read-only mount does not protect.
+   */
+  private static Optional<Path> nameOf(Path file) {
+    try {
+      Path name = file.toRealPath();
+      RootPathChecks.requireSafeLocation(name);
+      return Files.isRegularFile(name) && Files.isSameFile(name, file)
+          ? Optional.of(name)
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static List<String> sandbox(Path input) {
+    List<String> words = new ArrayList<>();
+    words.add(find("bwrap").map(Path::toString).orElse("bwrap"));
+    words.addAll(List.of(SANDBOX.strip().split("\\s+")));
+    words.addAll(List.of("--ro-bind", input.toString(), INPUT, "--remount-ro", "/"));
+    return words;
+  }
+
+  /** Why a program cannot run in the sandbox on this machine, as a line for users. */
+  static Optional<String> sandboxProblem(Path program) throws InterruptedException {
+    if (find("bwrap").isEmpty()) {
+      return Optional.of("bwrap is not installed; install the package bubblewrap");
+    }
+    String check = "test -x \"$0\" || { echo \"$0 is not below /usr\"; exit 1; }";
+    return failureOf(sandbox(program), "/bin/sh", "-c", check, program.toString())
+        .map("bwrap does not work here (%s)"::formatted);
+  }
+
+  /** Path under which the program finds its input. */
+  String input() {
+    return input;
+  }
+
+  /** Whether {@link #input} is a socket that speaks NBD. Otherwise it is a file. */
+  boolean inputIsSocket() {
+    return served.isPresent();
+  }
+
+  /**
+   * Starts the program. The caller reads its standard error and ends it.
+   *
+   * @param command begins with an absolute path
+   * @param output this file is emptied
+   */
+  Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
+      throws IOException, InterruptedException {
+    List<String> words = new ArrayList<>();
+    // If this process is killed with kill -9, the program ends, too. Old versions lack the option.
+    List<String> setpriv = ifInstalled("setpriv", "--pdeathsig", "KILL");
+    if (failureOf(setpriv, "/bin/sh", "-c", ":").isEmpty()) {
+      words.addAll(setpriv);
+    }
+    words.addAll(
+        ifInstalled("prlimit", "--as=" + memoryBytes, "--core=0", "--fsize=" + outputBytes, "--"));
+    words.addAll(sandbox);
+    words.addAll(command);
+    Process process = withoutEnvironment(words).redirectOutput(output.toFile()).start();
+    process.getOutputStream().close();
+    return process;
+  }
+
+  /**
+   * Starts a program without the sandbox, for input that needs no parsing. Disables core dumps,
+   * because the program holds secrets.
+   */
+  static Process startTrusted(List<String> command) throws IOException {
+    return withoutEnvironment(
+            join(ifInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
+  /**
+   * Prepares a process with an empty environment. {@code bwrap --clearenv} would leave the
+   * variables in {@code /proc/1/environ}.
+   */
+  private static ProcessBuilder withoutEnvironment(List<String> command) throws IOException {
+    return Subprocesses.builder(command, Map.of(), name -> false);
+  }
+
+  private static List<String> ifInstalled(String program, String... arguments) {
+    return find(program).map(path -> join(List.of(path.toString()), arguments)).orElse(List.of());
+  }
+
+  private static List<String> join(List<String> first, String... rest) {
+    return Stream.concat(first.stream(), Stream.of(rest)).toList();
+  }
+
+  /** Looks for a program in the absolute directories of {@code PATH}. */
+  static Optional<Path> find(String program) {
+    try {
+      return Optional.of(Subprocesses.find(program));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Runs a short, trusted command. If it fails, returns the first sentence that it printed. */
+  private static Optional<String> failureOf(List<String> wrapper, String... command)
+      throws InterruptedException {
+    try {
+      Process process =
+          withoutEnvironment(join(wrapper, command)).redirectErrorStream(true).start();
+      try {
+        if (!process.waitFor(PROBE_SECONDS, TimeUnit.SECONDS)) {
+          return Optional.of("no answer within %d s".formatted(PROBE_SECONDS));
+        }
+        if (process.exitValue() == 0) {
+          return Optional.empty();
+        }
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return Optional.of(
+            said.isBlank()
+                ? "exit code " + process.exitValue()
+                : said.replaceFirst("^bwrap: ", "").split("[.,] |\n", 2)[0]);
+      } finally {
+        kill(process);
+      }
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Ends a process and its children. */
+  static void kill(Process process) {
+    if (process.isAlive()) {
+      // If a sandbox is killed while it starts, its child process would stay and wait for it.
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+    }
+    process.destroyForcibly();
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (served.isPresent()) {
+      served.get().close();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.client.input;
+
+import io.sealift.client.format.DiskSource;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** Reads parts of files one after the other, and reports how far it is. Used by one thread. */
+final class ConcatenatedInputStream extends InputStream {
+  private final Iterator<DiskSource> parts;
+  private final LongConsumer progress;
+  private InputStream current = InputStream.nullInputStream();
+  private long left;
+  private long done;
+
+  /** {@code progress} gets the number of all bytes that were read so far. */
+  ConcatenatedInputStream(List<DiskSource> parts, LongConsumer progress) {
+    this.parts = parts.iterator();
+    this.progress = progress;
+  }
+
+  static long sizeBytes(List<DiskSource> parts) {
+    return parts.stream().mapToLong(DiskSource::sizeBytes).sum();
+  }
+
+  static byte[] bytesOf(DiskSource part) throws IOException {
+    try (InputStream stream = new ConcatenatedInputStream(List.of(part), done -> {})) {
+      return stream.readAllBytes();
+    }
+  }
+
+  @Override
+  public int read() throws IOException {
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    while (left == 0 && parts.hasNext()) {
+      DiskSource part = parts.next();
+      current.close();
+      current = Channels.newInputStream(FileChannel.open(part.path()).position(part.offset()));
+      left = part.sizeBytes();
+    }
+    if (left == 0) {
+      return -1;
+    }
+    int count = current.read(into, offset, (int) Math.min(length, left));
+    if (count < 0) {
+      throw new EOFException("the file became shorter during the import");
+    }
+    left -= count;
+    done += count;
+    progress.accept(done);
+    return count;
+  }
+
+  @Override
+  public void close() throws IOException {
+    current.close();
+  }
+}

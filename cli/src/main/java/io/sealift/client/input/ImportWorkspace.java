@@ -1,0 +1,241 @@
+package io.sealift.client.input;
+
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.format.DiskSource;
+import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.format.InspectedImage;
+import io.sealift.client.format.QemuImg;
+import io.sealift.client.report.ProgressDisplay;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.client.report.UserMessages;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.runtime.file.TemporaryFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.commons.io.function.IOSupplier;
+
+/** The temporary files of one import. They are sparse and anonymous. Used by one thread. */
+public final class ImportWorkspace implements AutoCloseable {
+  public static final long DEFAULT_UNPACKED_BYTES = 100L << 30;
+
+  /** The minimum file size for which progress is shown. */
+  private static final int SHOWN_BYTES = 8 << 20;
+
+  private static final int PIECE_BYTES = 64 << 10;
+  private static final byte[] ZEROS = new byte[PIECE_BYTES];
+
+  private final Path directory;
+  private final long maxUnpackedBytes;
+  private final ProgressDisplay display;
+  private final UserMessages notes;
+  private final Map<Path, TemporaryFile> files = new HashMap<>();
+  private final QemuImg converter = new QemuImg(this::warn);
+  private long unpackedBytes;
+
+  /**
+   * Prepares a workspace, which creates its files on demand.
+   *
+   * @param maxUnpackedBytes the limit for all compressed files together, with their zeros
+   * @param notes takes lines for people
+   */
+  public ImportWorkspace(
+      Path directory, long maxUnpackedBytes, ProgressDisplay display, UserMessages notes) {
+    this.directory = directory;
+    this.maxUnpackedBytes = maxUnpackedBytes;
+    this.display = display;
+    this.notes = notes;
+  }
+
+  /** Fills an array, and returns the number of its bytes that it filled; 0 at the end. */
+  @FunctionalInterface
+  interface ChunkReader {
+    int next(byte[] into) throws IOException, ImageRefusedException;
+  }
+
+  void note(String line) {
+    display.note(() -> notes.accept(TextSanitizer.of(line)));
+  }
+
+  void warn(String text) {
+    display.note(() -> notes.warn(TextSanitizer.of(text)));
+  }
+
+  /** Opens parts of files as one stream, and shows its progress under this name and state. */
+  InputStream read(List<DiskSource> parts, String name, String state) {
+    long total = ConcatenatedInputStream.sizeBytes(parts);
+    return new ConcatenatedInputStream(
+        parts, done -> displayFor(total).report(name, state, done, total));
+  }
+
+  private ProgressDisplay displayFor(long bytes) {
+    return bytes < SHOWN_BYTES ? ProgressDisplay.SILENT : display;
+  }
+
+  DiskSource joined(List<DiskSource> parts, String name) throws IOException, ImageRefusedException {
+    try (InputStream stream = read(parts, name, "unpacking")) {
+      return saved(into -> stream.readNBytes(into, 0, into.length));
+    }
+  }
+
+  /** Unpacks parts of files into one temporary file. */
+  DiskSource unpacked(List<DiskSource> parts, String name, Compression compression)
+      throws IOException, ImageRefusedException {
+    try (InputStream packed = read(parts, name, "unpacking");
+        InputStream plain = decoded(compression, () -> compression.unpack(packed))) {
+      return saved(
+          into -> counted(decoded(compression, () -> plain.readNBytes(into, 0, into.length))));
+    }
+  }
+
+  @SuppressWarnings(
+      "checkstyle:IllegalCatch") // The libraries throw unchecked exceptions for some damage.
+  private static <T> T decoded(Compression compression, IOSupplier<T> step)
+      throws IOException, ImageRefusedException {
+    try {
+      return step.get();
+    } catch (ClosedByInterruptException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw new ImageRefusedException(
+          "its %s data is cut off or damaged (%s); get the file again, or unpack it yourself if %1$s accepts it"
+              .formatted(
+                  compression.label(),
+                  Objects.requireNonNullElse(e.getMessage(), "it ends too early")));
+    }
+  }
+
+  private int counted(int bytes) throws ImageRefusedException {
+    unpackedBytes += bytes;
+    if (unpackedBytes > maxUnpackedBytes) {
+      throw new ImageRefusedException(
+          "it unpacks to more than %s; --max-unpacked raises the limit"
+              .formatted(QuantityFormat.bytes(maxUnpackedBytes)));
+    }
+    return bytes;
+  }
+
+  /** Writes all pieces to a temporary file. */
+  DiskSource saved(ChunkReader pieces) throws IOException, ImageRefusedException {
+    Path path = newFile();
+    byte[] piece = new byte[PIECE_BYTES];
+    long size = 0;
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      for (int length = pieces.next(piece); length > 0; length = pieces.next(piece)) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new ClosedByInterruptException();
+        }
+        if (!Arrays.equals(piece, 0, length, ZEROS, 0, length)) {
+          TemporaryFile.requireSpace(path);
+          file.seek(size);
+          file.write(piece, 0, length);
+        }
+        size += length;
+      }
+      file.setLength(size);
+    }
+    return new DiskSource(path, 0, size);
+  }
+
+  /**
+   * Returns a file that starts with the raw disk. This is the image's own file, if possible.
+   *
+   * @param sizeBytes at least the size of the image's disk. The rest is zeros
+   */
+  Path raw(InspectedImage image, String name, long sizeBytes)
+      throws IOException, InterruptedException, ImageRefusedException {
+    DiskSource source = image.source();
+    if (image.isVerbatim() && source.offset() == 0 && image.sizeBytes() == sizeBytes) {
+      return source.path();
+    }
+    Path raw;
+    if (image.isVerbatim()) {
+      raw =
+          joined(List.of(new DiskSource(source.path(), source.offset(), image.sizeBytes())), name)
+              .path();
+    } else {
+      raw = newFile();
+      ProgressDisplay shown = displayFor(source.sizeBytes());
+      AtomicLong written = new AtomicLong();
+      converter.convert(
+          image,
+          raw,
+          () -> {
+            written.set(endOfData(raw, written.get(), image.sizeBytes()));
+            shown.report(name, "converting", written.get(), image.sizeBytes());
+          });
+      shown.report(name, "converting", image.sizeBytes(), image.sizeBytes());
+    }
+    if (source.offset() == 0) {
+      release(source.path());
+    }
+    return resized(raw, sizeBytes);
+  }
+
+  /** Returns how far qemu-img is. It sets the file's size first, and then writes in order. */
+  private static long endOfData(Path raw, long known, long sizeBytes) throws IOException {
+    if (Files.size(raw) < sizeBytes) {
+      return known;
+    }
+    long end = known;
+    try (DiskFile file = DiskFile.open(raw, sizeBytes)) {
+      for (long next = file.nextData(end); next < sizeBytes; next = file.nextData(end)) {
+        end = Math.min(sizeBytes, file.endOfData(next));
+      }
+    }
+    return end;
+  }
+
+  Path blank(long sizeBytes) throws IOException, ImageRefusedException {
+    return resized(newFile(), sizeBytes);
+  }
+
+  private static Path resized(Path path, long sizeBytes) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.setLength(sizeBytes);
+    }
+    return path;
+  }
+
+  /** Frees the space of a file that is no longer needed, if it is a temporary one. */
+  void release(Path path) throws IOException {
+    TemporaryFile file = files.remove(path);
+    if (file != null) {
+      file.close();
+    }
+  }
+
+  private Path newFile() throws IOException, ImageRefusedException {
+    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+      throw new ImageRefusedException("--temp-dir: cannot write in " + directory);
+    }
+    TemporaryFile file = TemporaryFile.create(directory);
+    files.put(file.path(), file);
+    return file.path();
+  }
+
+  /** The reason of a failure, with advice if the directory is full. */
+  String explain(IOException problem) {
+    String reason = String.valueOf(problem.getMessage());
+    return reason.contains("No space left") || reason.contains("File too large")
+        ? "%s; %s has %s free, --temp-dir names another directory"
+            .formatted(reason, directory, QuantityFormat.bytes(directory.toFile().getUsableSpace()))
+        : reason;
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Path path : List.copyOf(files.keySet())) {
+      release(path);
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.sealift.client.report;
+
+import io.sealift.protocol.api.Remedy;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A failure that can carry a remedy: a command for the user to run. The command line formats the
+ * remedy, so it is separate from the reason.
+ */
+public interface FailureWithRemedy {
+  /** The message without the remedy. */
+  String reason();
+
+  Optional<Remedy> remedy();
+
+  /** An {@link IOException} that carries a remedy. */
+  class IoFailure extends IOException implements FailureWithRemedy {
+    private final String text;
+    private final transient Optional<Remedy> remedy;
+
+    public IoFailure(String text, Remedy remedy) {
+      this(text, remedy, null);
+    }
+
+    public IoFailure(String text, Remedy remedy, @Nullable Throwable cause) {
+      this(text, Optional.of(remedy), cause);
+    }
+
+    protected IoFailure(String text, Optional<Remedy> remedy, @Nullable Throwable cause) {
+      super(remedy.map(command -> command.after(text)).orElse(text), cause);
+      this.text = text;
+      this.remedy = remedy;
+    }
+
+    @Override
+    public String reason() {
+      return text;
+    }
+
+    @Override
+    public Optional<Remedy> remedy() {
+      return remedy;
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.client.report;
+
+import io.sealift.runtime.config.ByteSize;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Bytes, rates and times as people read them. */
+public final class QuantityFormat {
+  private static final long[] TIME_UNITS = {86_400, 3_600, 60, 1};
+  private static final String[] TIME_NAMES = {"d", "h", "min", "s"};
+
+  private QuantityFormat() {}
+
+  /** For example {@code 1.5 GiB}. */
+  public static String bytes(long count) {
+    return ByteSize.rounded(count);
+  }
+
+  /** For example {@code 350.0 MiB/s}. */
+  public static String rate(long bytes, Duration elapsed) {
+    return perSecond((long) (bytes / Math.max(elapsed.toNanos() / 1e9, 1e-3)));
+  }
+
+  public static String perSecond(long bytes) {
+    return bytes(bytes) + "/s";
+  }
+
+  /** For example {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0 B}. */
+  public static String moved(long bytes, Duration elapsed) {
+    return bytes == 0 ? bytes(0) : bytes(bytes) + " at " + rate(bytes, elapsed);
+  }
+
+  /** For example {@code 5.0 MiB of 100.0 MiB sent, 95 % saved}. */
+  public static String sent(long sentBytes, long totalBytes) {
+    // Cap at the total, because encryption adds a few bytes to each sent block.
+    long sent = Math.min(sentBytes, totalBytes);
+    long saved = 100 * (totalBytes - sent) / Math.max(1, totalBytes);
+    return "%s of %s sent%s"
+        .formatted(bytes(sent), bytes(totalBytes), saved == 0 ? "" : ", " + saved + " % saved");
+  }
+
+  /** For example {@code 50 s}, {@code 3 min 20 s} or {@code 1 h 5 min}. */
+  public static String duration(long seconds) {
+    int unit = unit(seconds);
+    long rest = unit + 1 < TIME_UNITS.length ? seconds % TIME_UNITS[unit] : 0;
+    long next = rest == 0 ? 0 : rest / TIME_UNITS[unit + 1];
+    return inUnit(seconds, unit) + (next == 0 ? "" : " " + inUnit(rest, unit + 1));
+  }
+
+  /** For example {@code 3 min ago}, or {@code in 29 d} for a time in the future. */
+  public static String age(Instant time, Instant now) {
+    long seconds = Duration.between(time, now).toSeconds();
+    String length = inUnit(Math.abs(seconds), unit(Math.abs(seconds)));
+    return seconds < 0 ? "in " + length : length + " ago";
+  }
+
+  private static int unit(long seconds) {
+    int unit = 0;
+    while (unit < TIME_UNITS.length - 1 && seconds < TIME_UNITS[unit]) {
+      unit++;
+    }
+    return unit;
+  }
+
+  private static String inUnit(long seconds, int unit) {
+    return seconds / TIME_UNITS[unit] + " " + TIME_NAMES[unit];
+  }
+}

@@ -1,0 +1,250 @@
+package io.sealift.client.site;
+
+import io.sealift.client.ApiClient;
+import io.sealift.client.RestFailure;
+import io.sealift.client.report.UserMessages;
+import io.sealift.client.site.SavedSites.SavedSite;
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.Dialer;
+import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.net.dial.PathFaultDetector;
+import io.sealift.net.dial.PortKind;
+import io.sealift.net.dial.Proxies;
+import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.api.TransferApi.DownloadDiskJson;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.protocol.api.VersionApi.ImageFound;
+import io.sealift.protocol.message.TextSanitizer;
+import io.sealift.protocol.view.HostApi;
+import io.sealift.protocol.view.HostApi.ImageSelector;
+import io.sealift.protocol.view.HostApi.OfflineStatus;
+import io.sealift.protocol.view.HostApi.SiteImages;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.security.signature.AccessKey;
+import io.sealift.security.tls.LeafCertificateTrust;
+import java.io.IOException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
+
+/**
+ * A host's client for the agents of one region. A {@link RestFailure} is the site's refusal; any
+ * other exception means that no trustworthy response arrived. Thread-safe.
+ */
+public final class SiteClient {
+  private final SavedSite saved;
+  private final AccountId account;
+  private final AccessKey key;
+  private final Proxies proxies;
+  private final UserMessages notes;
+  private final AtomicBoolean isAlone = new AtomicBoolean();
+  private volatile Optional<SiteConnection> connection = Optional.empty();
+
+  private record Reply<A>(SiteConnection from, A answer) {}
+
+  SiteClient(
+      SavedSite saved, AccountId account, AccessKey key, Proxies proxies, UserMessages notes) {
+    this.proxies = proxies;
+    this.saved = saved;
+    this.account = account;
+    this.key = key;
+    this.notes = notes;
+  }
+
+  /** Authenticates an agent as a member of the region, and returns its greeting. */
+  public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client)
+      throws IOException, InterruptedException {
+    return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting();
+  }
+
+  public String region() {
+    return saved.region().value();
+  }
+
+  /** Whether the site last reported that it has no contact with a coordinator. */
+  boolean isAlone() {
+    return isAlone.get();
+  }
+
+  /**
+   * Whether any agent of the site is reachable and authentic. Prints nothing, and sends no
+   * credentials.
+   */
+  boolean answers() throws InterruptedException {
+    for (SiteAgentJson agent : saved.agents()) {
+      try {
+        var unused = SiteConnection.greet(saved.region(), agent, key, proxies);
+        return true;
+      } catch (IOException e) {
+        // The next agent may answer.
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the region, if the site accepts the access key.
+   *
+   * @throws RestFailure if the site refuses the access key
+   */
+  public String check() throws IOException, InterruptedException {
+    var unused = images(SiteCatalog.choiceFor("none"));
+    return region();
+  }
+
+  /** Returns the images that the access key may see, or only those with this name. */
+  public SiteCatalog list(Optional<String> name) throws IOException, InterruptedException {
+    return catalog(images(new ImageSelector(name, Optional.empty())));
+  }
+
+  /**
+   * Finds an image by a user's text, also one that cannot be read now.
+   *
+   * @throws RestFailure with status 404 unless exactly one image matches
+   */
+  public ImageFound show(String text) throws IOException, InterruptedException {
+    return SiteCatalog.found(text, find(text));
+  }
+
+  /**
+   * Finds an image by a user's text, and refuses it unless it can be read.
+   *
+   * @throws RestFailure with status 404 unless exactly one image matches, or with the image's
+   *     refusal
+   */
+  public ImageFound readable(String text) throws IOException, InterruptedException {
+    return SiteCatalog.found(text, granted(find(text)));
+  }
+
+  private SiteImage find(String text) throws IOException, InterruptedException {
+    return catalog(images(SiteCatalog.choiceFor(text))).find(text);
+  }
+
+  /** Describes the image with this id, or the copy that has replaced it. */
+  public ImageJson describe(ImageId id) throws IOException, InterruptedException {
+    return catalog(images(new ImageSelector(Optional.empty(), Optional.of(id)))).find(id).image();
+  }
+
+  /**
+   * Returns the agent's address and the tickets for downloading an image. Sizes and digests come
+   * from the coordinator's signed description.
+   *
+   * @throws RestFailure with status 404 for an unknown image, or with the image's refusal
+   */
+  public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
+    Reply<SiteImages> reply = images(new ImageSelector(Optional.empty(), Optional.of(id)));
+    SiteImage entry = granted(catalog(reply).find(id));
+    List<DownloadDiskJson> disks = new ArrayList<>();
+    for (ImageJson.ImageDisk disk : entry.image().disks()) {
+      disks.add(
+          new DownloadDiskJson(
+              disk.snapshotId(),
+              entry.geometries().get(disks.size()),
+              disk.digest(),
+              reply.from().proof().text()));
+    }
+    return new DownloadJson(
+        reply.from().agent().endpoint(),
+        reply.from().greeting().certificateSha256(),
+        saved.region(),
+        reply.answer().transfer(),
+        disks,
+        Optional.empty(),
+        reply.from().agent().others());
+  }
+
+  private static SiteImage granted(SiteImage entry) throws RestFailure {
+    if (entry.refusal().isPresent()) {
+      throw RestFailure.of(entry.refusal().get());
+    }
+    return entry;
+  }
+
+  private Reply<SiteImages> images(ImageSelector choice) throws IOException, InterruptedException {
+    Reply<SiteImages> reply = send(HostApi.FIND_IMAGES, choice);
+    note(reply.answer().alone());
+    return reply;
+  }
+
+  private SiteCatalog catalog(Reply<SiteImages> reply) throws IOException {
+    return SiteCatalog.verify(saved, account, reply.answer().images());
+  }
+
+  <Q, A> A call(ApiRoute<Q, A> route, Q request) throws IOException, InterruptedException {
+    return send(route, request).answer();
+  }
+
+  /** Sends a request to the last working agent, and fails over to the others in random order. */
+  private <Q, A> Reply<A> send(ApiRoute<Q, A> route, Q request)
+      throws IOException, InterruptedException {
+    Optional<SiteConnection> last = connection;
+    try {
+      if (last.isPresent()) {
+        return new Reply<>(last.get(), last.get().call(route, request));
+      }
+    } catch (IOException e) {
+      // The proof may have expired, or the agent may have restarted.
+      connection = Optional.empty();
+    }
+    IOException problem =
+        new IOException(
+            "no agent of region %s is known; log in again when the link is up".formatted(region()));
+    List<SiteAgentJson> agents = new ArrayList<>(saved.agents());
+    // Spreads the hosts over the agents.
+    Collections.shuffle(agents);
+    for (SiteAgentJson agent : agents) {
+      try {
+        SiteConnection greeted = SiteConnection.greet(saved.region(), agent, key, proxies);
+        note(greeted.greeting().alone());
+        connection = Optional.of(greeted);
+        return new Reply<>(greeted, greeted.call(route, request));
+      } catch (RestFailure e) {
+        if (e.isFinalRefusal()) {
+          throw e;
+        }
+        problem = e;
+      } catch (IOException e) {
+        problem = problem instanceof RestFailure ? problem : unusable(agent, e);
+      }
+    }
+    throw problem;
+  }
+
+  private IOException unusable(SiteAgentJson agent, IOException cause) {
+    String reason =
+        cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
+    if (cause instanceof SSLException) {
+      var anybody = Optional.of(LeafCertificateTrust.context(any -> {}).getSocketFactory());
+      reason =
+          PathFaultDetector.of(Dialer.of(agent.endpoint()), PortKind.CONTROL, anybody)
+              .map(NetworkPathFault::toString)
+              .orElse(reason);
+    }
+    return new IOException(
+        "cannot use the agent of region %s at %s: %s"
+            .formatted(region(), agent.endpoint(), TextSanitizer.of(reason)),
+        cause);
+  }
+
+  private void note(Optional<OfflineStatus> alone) {
+    if (isAlone.getAndSet(alone.isPresent()) == alone.isPresent()) {
+      return;
+    }
+    if (alone.isPresent()) {
+      notes.warn(
+          "region %s has been without the head office since %s, and does not know later changes"
+              .formatted(region(), ReadableTime.utc(alone.get().since())));
+    } else {
+      notes.accept("region %s hears the head office again".formatted(region()));
+    }
+  }
+}

@@ -1,0 +1,368 @@
+package io.sealift.client.transfer;
+
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.FileDisk;
+import io.sealift.client.disk.DiskFile;
+import io.sealift.client.disk.FileReplacement;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.disk.Qcow2Clusters;
+import io.sealift.client.layout.DiskLayout;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.FailureException;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file of an unfinished export, with a text file next to it. The first line of the text file
+ * names the format and the digest. Each other line names a segment that is on disk, and the number
+ * of bytes that it holds. Both files may be damaged, so these lines only say which segments to
+ * check. The text file is locked, so that two exports cannot write to the same file. Thread-safe.
+ */
+public final class PartialExportFile implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PartialExportFile.class);
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE);
+
+  private final Path file;
+  private final Path stateFile;
+  private final DiskHashes disk;
+  private final DiskLayout layout;
+  private final FileChannel state;
+  private final FileChannel data;
+  private final Map<Integer, Long> done;
+  private final Optional<Object> identity;
+  private boolean published;
+
+  private PartialExportFile(Path file, DiskHashes disk, DiskLayout layout, FileChannel state)
+      throws IOException, CommandFailure {
+    this.file = file;
+    this.stateFile = stateFile(file);
+    this.disk = disk;
+    this.layout = layout;
+    this.state = state;
+    this.done = readState();
+    long sizeBytes = layout.sizeBytes();
+    if (done.isEmpty() || !Files.exists(file) || Files.size(file) != sizeBytes) {
+      done.clear();
+      Files.deleteIfExists(file);
+      state.truncate(0);
+      append(head());
+    }
+    this.data = done.isEmpty() ? create(sizeBytes) : reopen();
+    this.identity = identity(file);
+  }
+
+  private FileChannel create(long sizeBytes) throws IOException, CommandFailure {
+    FileChannel created;
+    try {
+      created =
+          FileChannel.open(
+              file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY);
+    } catch (FileAlreadyExistsException e) {
+      // Another program has created the file since it was checked. The next export must not take
+      // it for its own.
+      state.truncate(0);
+      throw taken(file);
+    }
+    try {
+      // Writes the last byte, because a channel can make a file longer only by writing.
+      created.write(ByteBuffer.allocate(1), sizeBytes - 1);
+      return created;
+    } catch (IOException e) {
+      created.close();
+      Files.deleteIfExists(file);
+      // A file system without holes, such as exFAT, needs space for the zeros too.
+      boolean isThin = isRaw() && disk.dataBytes() < sizeBytes;
+      throw cannotWrite(
+          sizeBytes,
+          isThin ? "; a .qcow2 file needs about " + QuantityFormat.bytes(disk.dataBytes()) : "",
+          e);
+    }
+  }
+
+  /** Checks the owner again, because the file may not have existed at the first check. */
+  private FileChannel reopen() throws IOException, CommandFailure {
+    requireOwn(file);
+    return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /**
+   * Continues an earlier export of the same bytes, or starts a new one.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the file is foreign, or another export uses it
+   */
+  public static PartialExportFile open(Path file, DiskHashes disk, DiskLayout layout)
+      throws IOException, CommandFailure {
+    requireOwn(stateFile(file));
+    requireOwn(file);
+    FileChannel state = lock(file);
+    boolean begun = state.size() > 0;
+    try {
+      // The first line of the text file is written before the data file is created. A data file
+      // without it belongs to someone else.
+      if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw taken(file);
+      }
+      return new PartialExportFile(file, disk, layout, state);
+    } catch (IOException | CommandFailure e) {
+      if (!begun) {
+        Files.deleteIfExists(stateFile(file));
+      }
+      state.close();
+      throw e;
+    }
+  }
+
+  private static CommandFailure taken(Path file) {
+    return CommandFailure.refused(
+        "--output: the export needs the name %s, but that is another file; move it away"
+            .formatted(file));
+  }
+
+  /** Refuses a link, and a file of another user, who could read the disk in it. */
+  private static void requireOwn(Path file) throws IOException, CommandFailure {
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+        && !Directories.isOwn(file, Directories.of(file))) {
+      throw taken(file);
+    }
+  }
+
+  private static Path stateFile(Path file) {
+    return file.resolveSibling(file.getFileName() + ".state");
+  }
+
+  private static FileChannel lock(Path file) throws IOException, CommandFailure {
+    Path stateFile = stateFile(file);
+    while (true) {
+      FileChannel channel =
+          FileChannel.open(
+              stateFile,
+              Set.of(
+                  StandardOpenOption.CREATE,
+                  LinkOption.NOFOLLOW_LINKS,
+                  StandardOpenOption.READ,
+                  StandardOpenOption.WRITE),
+              OWNER_ONLY);
+      Optional<Object> opened = identity(stateFile);
+      if (!tryLock(channel)) {
+        channel.close();
+        throw CommandFailure.refused("--output: another export is writing " + file);
+      }
+      // If another export has ended meanwhile, it has deleted the file that was just locked.
+      if (opened.isPresent() && opened.equals(identity(stateFile))) {
+        return channel;
+      }
+      channel.close();
+    }
+  }
+
+  // The file must not be opened here, because closing it would release the lock.
+  private static Optional<Object> identity(Path path) throws IOException {
+    try {
+      BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
+      return Optional.of(found.fileKey() == null ? found.creationTime() : found.fileKey());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean tryLock(FileChannel channel) {
+    try {
+      return channel.tryLock() != null;
+    } catch (OverlappingFileLockException e) {
+      return false;
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("this file system has no locks");
+      return true;
+    }
+  }
+
+  private String head() {
+    return "sealift-export 1 %s %s".formatted(isRaw() ? "raw" : "qcow2", disk.digest());
+  }
+
+  private Map<Integer, Long> readState() throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(state.size()));
+    while (bytes.hasRemaining() && state.read(bytes, bytes.position()) >= 0) {}
+    String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
+    // The last line may be incomplete after a crash or on a full disk.
+    int end = text.lastIndexOf('\n') + 1;
+    state.truncate(end);
+    Map<Integer, Long> found = new HashMap<>();
+    if (text.startsWith(head() + "\n")) {
+      text.substring(0, end)
+          .lines()
+          .skip(1)
+          .filter(line -> line.matches("[0-9]{1,6} [0-9]{1,18}"))
+          .map(line -> line.split(" ", -1))
+          .forEach(words -> found.put(Integer.valueOf(words[0]), Long.valueOf(words[1])));
+    }
+    return found;
+  }
+
+  private void append(String line) throws IOException {
+    ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.US_ASCII));
+    while (bytes.hasRemaining()) {
+      state.write(bytes, state.size());
+    }
+  }
+
+  /** Returns the file that holds the data until the export is complete. */
+  public Path file() {
+    return file;
+  }
+
+  private boolean isRaw() {
+    return layout instanceof DiskLayout.Raw;
+  }
+
+  /** Returns the disk in a file of this export's format. */
+  FileDisk.SparseFile diskIn(DiskFile content) throws IOException {
+    try {
+      return isRaw() ? content : Qcow2Clusters.of(content);
+    } catch (FailureException e) {
+      throw LocalFileException.of(e);
+    }
+  }
+
+  /** Writes the format's metadata and padding; also on resume, since no digest covers them. */
+  void writeFrame() throws LocalFileException {
+    layout.writeHead(this::writeAt);
+    long start = layout.paddingStart();
+    writeAt(ByteBuffer.allocate((int) (layout.sizeBytes() - start)), start);
+  }
+
+  synchronized boolean contains(int segment) {
+    return done.containsKey(segment);
+  }
+
+  /** Whether no segment is recorded. At the start, this means that the file is new. */
+  synchronized boolean isEmpty() {
+    return done.isEmpty();
+  }
+
+  void write(ByteBuffer block, long diskPosition) throws LocalFileException {
+    writeAt(block, layout.filePosition(diskPosition));
+  }
+
+  private void writeAt(ByteBuffer bytes, long position) throws LocalFileException {
+    try {
+      long end = position + bytes.remaining();
+      while (bytes.hasRemaining()) {
+        data.write(bytes, end - bytes.remaining());
+      }
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  /** Writes the segment's data to the physical disk, and then records the segment as finished. */
+  void add(int segment, long bytes) throws LocalFileException {
+    requireIntact();
+    try {
+      data.force(false);
+      synchronized (this) {
+        append(segment + " " + bytes);
+        done.put(segment, bytes);
+      }
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  /**
+   * Checks that the file is still there, because another program may clean the directory and delete
+   * or replace it.
+   */
+  private void requireIntact() throws LocalFileException {
+    boolean isIntact;
+    try {
+      isIntact = identity.equals(identity(file)) && data.size() == layout.sizeBytes();
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+    if (!isIntact) {
+      throw new LocalFileException(
+          file + " was removed or changed during the export; start it again",
+          new NoSuchFileException(file.toString()));
+    }
+  }
+
+  private synchronized LocalFileException cannotWrite(IOException problem) {
+    long finished = done.values().stream().mapToLong(Long::longValue).sum();
+    return cannotWrite(disk.dataBytes() - finished, "", problem);
+  }
+
+  private LocalFileException cannotWrite(long neededBytes, String advice, IOException problem) {
+    long free = Directories.of(file).toFile().getUsableSpace();
+    return new LocalFileException(
+        "cannot write %s: %s; needs up to %s more, %s free%s"
+            .formatted(
+                file,
+                problem.getMessage(),
+                QuantityFormat.bytes(neededBytes),
+                QuantityFormat.bytes(free),
+                advice),
+        problem);
+  }
+
+  /** Makes the complete file durable. */
+  void sync() throws LocalFileException {
+    try {
+      data.force(true);
+    } catch (IOException e) {
+      throw cannotWrite(e);
+    }
+  }
+
+  /**
+   * Ends the export: gives the final name to the complete file. It gets the rights of a replaced
+   * file.
+   *
+   * @throws FileAlreadyExistsException if the output exists and may not be replaced
+   */
+  public void publish(Path output, boolean mayReplace) throws IOException, CommandFailure {
+    requireIntact();
+    if (mayReplace && Files.isRegularFile(output, LinkOption.NOFOLLOW_LINKS)) {
+      FileReplacement.copyPermissions(output, file);
+      Files.move(file, output, StandardCopyOption.ATOMIC_MOVE);
+    } else {
+      Files.move(file, output);
+    }
+    published = true;
+    Directories.sync(Directories.of(output));
+    Files.deleteIfExists(stateFile);
+  }
+
+  @Override
+  public void close() throws IOException {
+    data.close();
+    if (done.isEmpty() && !published && identity.equals(identity(file))) {
+      Files.deleteIfExists(file);
+      Files.deleteIfExists(stateFile);
+    }
+    state.close();
+  }
+}

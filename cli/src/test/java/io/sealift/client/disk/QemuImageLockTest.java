@@ -1,0 +1,57 @@
+package io.sealift.client.disk;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Small and large files are checked in different ways. */
+@SuppressWarnings("try") // A VM only has to run.
+class QemuImageLockTest {
+  @TempDir Path directory;
+
+  private Path disk(long sizeBytes) throws IOException {
+    Path disk = directory.resolve("disk.raw");
+    try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {
+      file.setLength(sizeBytes);
+    }
+    return disk;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1 << 20, 1 << 30})
+  void aDiskIsNeitherReadNorReplacedWhileAVmCanWriteIt(long sizeBytes) throws IOException {
+    Path link = Files.createSymbolicLink(directory.resolve("link"), disk(sizeBytes));
+    try (RunningVm vm = RunningVm.writing(link, "raw")) {
+      assertThatThrownBy(() -> QemuImageLock.requireUnused(link))
+          .hasMessageContaining("in use by a VM");
+      assertThatThrownBy(() -> QemuImageLock.requireUnwritten(link, link))
+          .hasMessageContaining("in use by a VM");
+    }
+    QemuImageLock.requireUnused(link);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1 << 20, 1 << 30})
+  void aBackingFileIsReadButNotReplaced(long sizeBytes) throws IOException {
+    Path disk = disk(sizeBytes);
+    try (RunningVm vm = RunningVm.reading(disk, "raw")) {
+      QemuImageLock.requireUnwritten(disk, disk);
+      assertThatThrownBy(() -> QemuImageLock.requireUnused(disk))
+          .hasMessageContaining("in use by a VM");
+    }
+  }
+
+  @Test
+  void aMissingFileIsUnused() {
+    assertThatCode(() -> QemuImageLock.requireUnused(directory.resolve("new")))
+        .doesNotThrowAnyException();
+  }
+}

@@ -1,0 +1,73 @@
+package io.sealift.blocks.patch;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/**
+ * Finds a page again after its bytes have moved by any distance, as they do in squashfs.
+ *
+ * <p>The anchor of a page is the place where a mix of the next 8 bytes is smallest. That depends
+ * only on the content. So two pages that overlap have the same anchor, in at least two of three
+ * cases. Unlike with the rolling checksum of rsync, only one place of each page is looked up, so
+ * one index of the older version serves all segments.
+ *
+ * <p>An anchor is a long: the upper bits of the hash of the {@value #BYTES} bytes at that place,
+ * and 12 bits for the place in the page.
+ */
+final class ContentAnchors {
+  /** The value for a page that is too short to have an anchor. */
+  static final long NONE = 0;
+
+  /**
+   * The number of bytes that an anchor hashes. Shorter sequences often match in unrelated programs,
+   * and each match costs the read of a block.
+   */
+  private static final int BYTES = 64;
+
+  private static final long OFFSET_MASK = PageHasher.BYTES - 1;
+
+  /** 2^64 divided by the golden ratio. A product's upper bits depend on all bits of the factor. */
+  static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+  private ContentAnchors() {}
+
+  /** Returns the anchor of one page of the first {@code length} bytes. */
+  static long of(PageHasher pages, byte[] plain, int length, int page) {
+    int start = page * PageHasher.BYTES;
+    int last = Math.min(length, start + PageHasher.BYTES) - BYTES;
+    long smallest = Long.MAX_VALUE;
+    int place = start;
+    for (int at = start; at <= last; at++) {
+      long mixed = (long) LONGS.get(plain, at) * MIXER;
+      if (mixed < smallest) {
+        smallest = mixed;
+        place = at;
+      }
+    }
+    return last < start ? NONE : (pages.hash(plain, place, BYTES) & ~OFFSET_MASK) | (place - start);
+  }
+
+  /**
+   * Like {@link #of}, but truncates the hash so that the anchor fits into {@link
+   * PageHasher#PRINT_BYTES} bytes.
+   */
+  static long shortOf(PageHasher pages, byte[] plain, int length, int page) {
+    long anchor = of(pages, plain, length, page);
+    return ((anchor >>> (Long.SIZE - PageHasher.PRINT_BYTES * Byte.SIZE)) & ~OFFSET_MASK)
+        | offset(anchor);
+  }
+
+  /** Returns a hash that is equal for equal bytes, wherever they are in their pages. */
+  static long key(long anchor) {
+    return (anchor >>> Long.bitCount(OFFSET_MASK)) * MIXER;
+  }
+
+  /** Returns the anchor's place in its page, in bytes. */
+  static int offset(long anchor) {
+    return (int) (anchor & OFFSET_MASK);
+  }
+}

@@ -1,0 +1,239 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.Disk;
+import io.sealift.blocks.disk.LocalBlocks;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The base of a delta transfer: an older version of the disk, with data that need not be sent
+ * again. Damaged data in the base counts as absent, so more is sent, and the result is the same.
+ * Used by one thread at a time.
+ */
+public final class DeltaBase implements LocalBlocks, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
+  private static final long NOWHERE = -1;
+
+  /** After this time, the disk is opened again, because its key may have been disabled. */
+  private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private record OpenDisk(Disk disk, Opener opener) {}
+
+  private final Optional<OpenDisk> opened;
+
+  private long allowedAtNanos = System.nanoTime();
+  private boolean isWithdrawn;
+
+  private int skippedSegment = -1;
+
+  // The block that pages were last taken from, counted over the whole disk.
+  private long heldBlock = NOWHERE;
+  private byte[] held = {};
+  private int heldLength;
+
+  /**
+   * Opens the disk of an older version. Any thread may call it again, also to see whether that is
+   * still allowed.
+   */
+  @FunctionalInterface
+  public interface Opener {
+    /**
+     * Opens the disk.
+     *
+     * @throws FailureException with {@code STORE_UNAVAILABLE} or {@code KEY_SERVICE_UNAVAILABLE} in
+     *     an outage; with any other code, the transfer continues without a base
+     */
+    Disk open() throws FailureException;
+  }
+
+  private DeltaBase(Optional<OpenDisk> opened) {
+    this.opened = opened;
+  }
+
+  /** Returns an empty base, for a transfer without an older version. */
+  public static DeltaBase none() {
+    return new DeltaBase(Optional.empty());
+  }
+
+  /**
+   * Opens an older version. Returns an empty base if that fails, or if its blocks have other sizes.
+   *
+   * @param newer the geometry of the disk that is received
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  public static DeltaBase open(Opener opener, SnapshotGeometry newer) throws FailureException {
+    try {
+      Disk disk = opener.open();
+      if (disk.geometry().hasSameBlocksAs(newer)) {
+        return new DeltaBase(Optional.of(new OpenDisk(disk, opener)));
+      }
+      disk.close();
+    } catch (FailureException e) {
+      requireNoOutage(e);
+      log(e);
+    }
+    return none();
+  }
+
+  /** Wraps an open disk, which must have the same block and segment sizes as the newer disk. */
+  public static DeltaBase of(Disk disk) {
+    return new DeltaBase(Optional.of(new OpenDisk(disk, () -> disk)));
+  }
+
+  /**
+   * Whether an older version exists, and may still be read.
+   *
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  public boolean isPresent() throws FailureException {
+    if (opened.isPresent() && !isWithdrawn && System.nanoTime() - allowedAtNanos > ALLOWED_NANOS) {
+      try {
+        opened.get().opener().open().close();
+        allowedAtNanos = System.nanoTime();
+      } catch (FailureException e) {
+        requireNoOutage(e);
+        log(e);
+        isWithdrawn = true;
+      }
+    }
+    return opened.isPresent() && !isWithdrawn;
+  }
+
+  /**
+   * Returns the hashes of a segment's blocks. Empty if they cannot be read.
+   *
+   * @throws FailureException only in an outage, with {@code STORE_UNAVAILABLE} or {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  public Optional<BlockHashes> hashes(int segment) throws FailureException {
+    return ask(segment, () -> disk().hashes(segment));
+  }
+
+  @Override
+  public BlockSet candidates(BlockHashes wanted) throws FailureException {
+    return ask(wanted.blocks().segment(), () -> disk().candidates(wanted))
+        .orElseGet(() -> wanted.blocks().and(new BitSet()));
+  }
+
+  @Override
+  public int readFrame(int segment, int block, byte[] into) throws FailureException {
+    return ask(segment, () -> disk().readFrame(segment, block, into)).orElse(0);
+  }
+
+  /** Reads a block. Returns its length, or 0 if there is no such block or it cannot be read. */
+  private int readBlock(int segment, int block, byte[] into) throws FailureException {
+    return ask(
+            segment,
+            () -> block < geometry().blocksIn(segment) ? disk().read(segment, block, into) : 0)
+        .orElse(0);
+  }
+
+  private interface DiskRead<T> {
+    T answer() throws FailureException;
+  }
+
+  /** Runs a read of one segment. Empty if the disk has no such segment, or the read fails. */
+  private <T> Optional<T> ask(int segment, DiskRead<T> question) throws FailureException {
+    try {
+      return has(segment) ? Optional.of(question.answer()) : Optional.empty();
+    } catch (FailureException e) {
+      skipped(segment, e);
+      return Optional.empty();
+    }
+  }
+
+  private boolean has(int segment) throws FailureException {
+    return isPresent() && segment < geometry().segmentCount();
+  }
+
+  private Disk disk() {
+    return opened.orElseThrow().disk();
+  }
+
+  /** An upper bound for the size of all blocks that hold data. */
+  long maxDataBytes() {
+    return opened.map(own -> own.disk().maxDataBytes()).orElse(0L);
+  }
+
+  /** The older version's block size, or an arbitrary value if there is no older version. */
+  int blockBytes() {
+    return opened.map(own -> own.disk().geometry().blockSizeBytes()).orElse(Integer.MAX_VALUE);
+  }
+
+  /** The older version's geometry. Call it only if {@link #isPresent} is true. */
+  SnapshotGeometry geometry() {
+    return disk().geometry();
+  }
+
+  /**
+   * Rethrows an outage of the store or key service, because waiting is cheaper than sending
+   * everything over a slow link.
+   */
+  private static void requireNoOutage(FailureException cause) throws FailureException {
+    if (cause.code().isServiceOutage()) {
+      throw cause;
+    }
+  }
+
+  private void skipped(int segment, FailureException cause) throws FailureException {
+    requireNoOutage(cause);
+    if (segment != skippedSegment) {
+      skippedSegment = segment;
+      log(cause);
+    }
+  }
+
+  private static void log(FailureException cause) {
+    LOGGER
+        .atInfo()
+        .addKeyValue("reason", cause.getMessage())
+        .log("cannot read the older version, transferring more");
+  }
+
+  /**
+   * Reads bytes from any position of the disk. Returns their number, which is smaller at the disk's
+   * end and at damage.
+   */
+  int read(long position, byte[] into, int offset, int length) throws FailureException {
+    int done = 0;
+    while (done < length && opened.isPresent() && position + done < geometry().sizeBytes()) {
+      int inBlock = hold(position + done);
+      int some = Math.min(length - done, heldLength - inBlock);
+      if (some <= 0) {
+        break;
+      }
+      System.arraycopy(held, inBlock, into, offset + done, some);
+      done += some;
+    }
+    return done;
+  }
+
+  /** Reads the block with this position of the disk, and returns the position in the block. */
+  private int hold(long at) throws FailureException {
+    SnapshotGeometry geometry = geometry();
+    if (at / geometry.blockSizeBytes() != heldBlock) {
+      heldBlock = at / geometry.blockSizeBytes();
+      held = held.length == 0 ? new byte[geometry.blockSizeBytes()] : held;
+      int block = (int) (at % geometry.segmentSizeBytes() / geometry.blockSizeBytes());
+      heldLength = readBlock((int) (at / geometry.segmentSizeBytes()), block, held);
+    }
+    return (int) (at % geometry.blockSizeBytes());
+  }
+
+  @Override
+  public void close() {
+
+    opened.map(OpenDisk::disk).ifPresent(Disk::close);
+    Arrays.fill(held, (byte) 0);
+  }
+}

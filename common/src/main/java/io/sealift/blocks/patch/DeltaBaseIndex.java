@@ -1,0 +1,160 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * All that a sender knows of an older version: the fingerprints of its pages, and an index of them.
+ * The index is complete before the first search, so a patch does not depend on the machine's load.
+ *
+ * <p>If the memory is too small for all pages, the index has every n-th one. A hit then makes its
+ * whole block searchable, because files that were neighbours mostly stay neighbours. Immutable.
+ */
+public final class DeltaBaseIndex {
+  /** Limits the total size of the blocks that one search indexes in full around its hits. */
+  private static final int MAX_NEAR_BYTES = 64 << 20;
+
+  /**
+   * The number of blocks for which a search caches the fingerprints. A search alternates between a
+   * few areas of the older version.
+   */
+  private static final int CACHED_BLOCKS = 64;
+
+  private final FingerprintTable table;
+  private final int perBlock;
+  private final PageIndex index;
+  private final boolean omitsPages;
+
+  /**
+   * Indexes a complete table, which must stay open.
+   *
+   * @param maxBytes the most memory for the index
+   * @throws FailureException if the table's file is unreadable or altered, or {@code stop} ends the
+   *     work
+   */
+  public DeltaBaseIndex(FingerprintTable table, long maxBytes, StopSignal stop)
+      throws FailureException {
+    this.table = table;
+    this.perBlock = PageHasher.count(table.geometry().blockSizeBytes());
+    long all = keysFor(table.dataBytes(), table.reuse());
+    long most = Math.max(2, Math.min(maxBytes, Integer.MAX_VALUE / 2) / PageIndex.BYTES_PER_KEY);
+    int step = (int) Math.max(1, (all + most - 1) / most);
+    this.omitsPages = step > 1;
+    this.index = index(table.blocks(), step, stop);
+  }
+
+  /** The memory that an index of all pages needs for this much data, in bytes. */
+  public static long bytesFor(long dataBytes) {
+    return keysFor(dataBytes, ReuseGranularity.ANY_BYTES) * PageIndex.BYTES_PER_KEY;
+  }
+
+  private static long keysFor(long dataBytes, ReuseGranularity reuse) {
+    return dataBytes / PageHasher.BYTES * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
+  }
+
+  private PageIndex index(long[] blocks, int step, StopSignal stop) throws FailureException {
+    long keys = keysFor((long) blocks.length * perBlock * PageHasher.BYTES, table.reuse());
+    PageIndex filled = new PageIndex(Math.toIntExact(keys / step + 2));
+    long seen = 0;
+    for (long block : blocks) {
+      stop.check();
+      byte[] prints = table.read(block);
+      for (int page = 0; page < perBlock; page++) {
+        if (seen++ % step == 0) {
+          filled.add(PageFingerprints.get(prints, page), block * perBlock + page);
+          filled.add(
+              ContentAnchors.key(PageFingerprints.get(prints, perBlock + page)),
+              block * perBlock + page);
+        }
+      }
+    }
+    return filled;
+  }
+
+  PageHasher pages() {
+    return table.pages();
+  }
+
+  boolean hasAnchors() {
+    return table.reuse() == ReuseGranularity.ANY_BYTES;
+  }
+
+  /**
+   * The search for the pages of some blocks. Pages count over the whole disk. Confined to one
+   * thread.
+   */
+  final class Search {
+    private final long[] cachedNumbers = new long[CACHED_BLOCKS];
+    private final byte[][] cached = new byte[CACHED_BLOCKS][];
+    private final NavigableSet<Long> nearBlocks = new TreeSet<>();
+    private PageIndex near = new PageIndex(0);
+
+    Search() {
+      Arrays.fill(cachedNumbers, -1);
+    }
+
+    /** Returns {@link PageHasher#NONE} for a page that the older version lacks. */
+    long fingerprint(long page) throws FailureException {
+      return page < 0
+          ? PageHasher.NONE
+          : PageFingerprints.get(prints(page), (int) (page % perBlock));
+    }
+
+    long anchor(long page) throws FailureException {
+      return PageFingerprints.get(prints(page), perBlock + (int) (page % perBlock));
+    }
+
+    /** Returns a page with this fingerprint, or -1. */
+    long withFingerprint(long fingerprint) throws FailureException {
+      for (PageIndex each : List.of(index, near)) {
+        long page = each.find(fingerprint);
+        if (page >= 0 && fingerprint(page) == fingerprint) {
+          return page;
+        }
+      }
+      return -1;
+    }
+
+    /** Returns a page whose anchor has this key, or -1. */
+    long withAnchor(long key) throws FailureException {
+      for (PageIndex each : List.of(index, near)) {
+        long page = each.find(key);
+        if (page >= 0 && key != 0 && ContentAnchors.key(anchor(page)) == key) {
+          return page;
+        }
+      }
+      return -1;
+    }
+
+    /**
+     * If the index omits pages, indexes all pages of the blocks that contain these hits. Returns
+     * false if the index was complete anyway.
+     */
+    boolean widen(long[] found) throws FailureException {
+      if (omitsPages) {
+        int most = MAX_NEAR_BYTES / table.geometry().blockSizeBytes();
+        for (long page : found) {
+          if (page >= 0 && nearBlocks.size() < most) {
+            nearBlocks.add(page / perBlock);
+          }
+        }
+        near = index(nearBlocks.stream().mapToLong(Long::longValue).toArray(), 1, StopSignal.NONE);
+      }
+      return omitsPages;
+    }
+
+    private byte[] prints(long page) throws FailureException {
+      long block = page / perBlock;
+      int place = (int) (block % CACHED_BLOCKS);
+      if (cachedNumbers[place] != block) {
+        cached[place] = table.read(block);
+        cachedNumbers[place] = block;
+      }
+      return cached[place];
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.model.digest.DiskSketch;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+
+/**
+ * Computes a {@link DiskSketch} from the blocks of a disk, in any order. It samples the {@link
+ * ContentAnchors}, so moved data also counts as similar. Safe for use by many threads.
+ */
+public final class DiskSketchBuilder {
+  /** All disks must use the same seed, or their sketches could not be compared. */
+  private static final PageHasher PUBLIC = new PageHasher(0);
+
+  private final AtomicLongArray smallest = new AtomicLongArray(DiskSketch.SAMPLES);
+  private final AtomicLong pages = new AtomicLong();
+
+  /** Adds a block, which is the first {@code length} bytes of the array. */
+  public void add(byte[] block, int length) {
+    for (int page = 0; page < PageHasher.count(length); page++) {
+      if (!PageHasher.isZero(block, length, page)) {
+        pages.incrementAndGet();
+        // The upper bits choose the sample. The sign bit makes each key smaller than an unused 0.
+        long key = ContentAnchors.key(ContentAnchors.of(PUBLIC, block, length, page));
+        int sample = (int) (((key >>> Integer.SIZE) * DiskSketch.SAMPLES) >>> Integer.SIZE);
+        smallest.accumulateAndGet(sample, key | Long.MIN_VALUE, Math::min);
+      }
+    }
+  }
+
+  public DiskSketch sketch() {
+    return DiskSketch.of(
+        pages.get(), IntStream.range(0, DiskSketch.SAMPLES).mapToLong(smallest::get).toArray());
+  }
+}

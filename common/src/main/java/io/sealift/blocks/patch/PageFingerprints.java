@@ -1,0 +1,57 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+
+/**
+ * The fingerprints of the pages of one block, followed by their {@link ContentAnchors} if any bytes
+ * may be reused. A table stores this form, and a receiver sends it.
+ */
+final class PageFingerprints {
+  private PageFingerprints() {}
+
+  /** The length for one block of this disk, in bytes. */
+  static int length(SnapshotGeometry geometry, ReuseGranularity reuse) {
+    return PageHasher.count(geometry.blockSizeBytes())
+        * PageHasher.PRINT_BYTES
+        * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
+  }
+
+  /**
+   * Reads a block, and returns its fingerprints. Bytes that cannot be read get none.
+   *
+   * @param plain has the size of a block; the caller must wipe it
+   */
+  static byte[] of(
+      DeltaBase older, long position, byte[] plain, PageHasher pages, ReuseGranularity reuse)
+      throws FailureException {
+    int length = older.read(position, plain, 0, plain.length);
+    int count = PageHasher.count(plain.length);
+    byte[] prints =
+        new byte[count * PageHasher.PRINT_BYTES * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1)];
+    for (int page = 0; page < count; page++) {
+      long fingerprint = pages.fingerprint(plain, length, page * PageHasher.BYTES);
+      put(prints, page, fingerprint);
+      if (reuse == ReuseGranularity.ANY_BYTES && fingerprint != PageHasher.NONE) {
+        put(prints, count + page, ContentAnchors.shortOf(pages, plain, length, page));
+      }
+    }
+    return prints;
+  }
+
+  /** Returns the fingerprint or anchor at this index, or 0 beyond the end of the array. */
+  static long get(byte[] prints, int index) {
+    long value = 0;
+    int end = Math.min(prints.length, (index + 1) * PageHasher.PRINT_BYTES);
+    for (int at = index * PageHasher.PRINT_BYTES; at < end; at++) {
+      value = (value << Byte.SIZE) | Byte.toUnsignedInt(prints[at]);
+    }
+    return value;
+  }
+
+  private static void put(byte[] prints, int index, long value) {
+    for (int i = 0; i < PageHasher.PRINT_BYTES; i++) {
+      prints[(index + 1) * PageHasher.PRINT_BYTES - 1 - i] = (byte) (value >>> (i * Byte.SIZE));
+    }
+  }
+}

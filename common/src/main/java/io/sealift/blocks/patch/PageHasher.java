@@ -1,0 +1,83 @@
+package io.sealift.blocks.patch;
+
+import com.dynatrace.hash4j.hashing.Hasher64;
+import com.dynatrace.hash4j.hashing.Hashing;
+import io.sealift.model.SnapshotId;
+import io.sealift.security.signature.Hashes;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Fingerprints of the pages of a disk. File systems align files to pages, so equal files have equal
+ * pages, wherever they are on the disk.
+ *
+ * <p>Equal fingerprints do not prove equal pages. A block is proved by its hash. Safe for use by
+ * many threads.
+ */
+public final class PageHasher {
+  /** Size of a page in bytes. Only the last page of a disk may be shorter. */
+  public static final int BYTES = 4096;
+
+  /**
+   * The length of a fingerprint, and of an anchor, in bytes. Between two disks of 100 GiB, about
+   * two pages are then mistaken for others, and each costs the transfer of its block.
+   */
+  static final int PRINT_BYTES = 6;
+
+  /** The fingerprint of a page of zeros, of a short page, and of an unknown one. */
+  static final long NONE = 0;
+
+  private static final byte[] ZEROS = new byte[BYTES];
+
+  private final Hasher64 hasher;
+
+  PageHasher(long seed) {
+    this.hasher = Hashing.xxh3_64(seed);
+  }
+
+  /** Returns a hasher with this seed. Both sides of a transfer must use the same seed. */
+  public static PageHasher of(byte[] seed) {
+    return new PageHasher(ByteBuffer.wrap(Hashes.newSha256().digest(seed)).getLong());
+  }
+
+  /**
+   * Returns the hasher for the import of a snapshot. Its seed need not be secret, because the
+   * fingerprints are sent encrypted.
+   */
+  public static PageHasher of(SnapshotId snapshot) {
+    return new PageHasher(snapshot.value().hashCode());
+  }
+
+  /** Returns the number of pages for this number of bytes. */
+  static int count(long bytes) {
+    return Math.toIntExact((bytes + BYTES - 1) / BYTES);
+  }
+
+  /**
+   * Returns the fingerprint of the {@value #BYTES} bytes at any offset of the first {@code length}
+   * bytes.
+   */
+  long fingerprint(byte[] plain, int length, int offset) {
+    if (offset < 0
+        || offset > length - BYTES
+        || Arrays.equals(plain, offset, offset + BYTES, ZEROS, 0, BYTES)) {
+      return NONE;
+    }
+    return Math.max(1, hash(plain, offset, BYTES) >>> (Long.SIZE - PRINT_BYTES * Byte.SIZE));
+  }
+
+  static boolean isZero(byte[] plain, int length, int page) {
+    int bytes = lengthOf(page, length);
+    return Arrays.equals(plain, page * BYTES, page * BYTES + bytes, ZEROS, 0, bytes);
+  }
+
+  /** Returns the length of one page of an array with this length. */
+  static int lengthOf(int page, int length) {
+    return Math.min(BYTES, length - page * BYTES);
+  }
+
+  /** Returns the hash of any bytes, with the seed of the fingerprints. */
+  long hash(byte[] plain, int from, int length) {
+    return hasher.hashBytesToLong(plain, from, length);
+  }
+}

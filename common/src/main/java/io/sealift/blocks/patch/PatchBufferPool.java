@@ -1,0 +1,100 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * Limits how many patch windows are made or applied at once, because each needs much memory and a
+ * whole processor. Work gets its buffers in the order of its requests. Safe for use by many
+ * threads.
+ */
+public final class PatchBufferPool {
+  private final int count;
+  private final Deque<PatchBuffers> unused = new ArrayDeque<>();
+  private final Map<PatchBuffers, StopSignal> lent = new HashMap<>();
+  private final Queue<Thread> waiting = new ArrayDeque<>();
+
+  /** Creates a pool with buffers for each processor, as far as they fit into this many bytes. */
+  public PatchBufferPool(long memoryBytes) {
+    this.count =
+        (int)
+            Math.max(
+                1,
+                Math.min(
+                    Runtime.getRuntime().availableProcessors(),
+                    memoryBytes / PatchBuffers.MAX_BYTES));
+  }
+
+  /** The number of patch windows that can be worked on at once. */
+  public int count() {
+    return count;
+  }
+
+  /**
+   * Returns a lender for the work with this stop signal. Buffers of hung work that was abandoned do
+   * not count against the limit.
+   */
+  public PatchBuffers.Lender lenderFor(StopSignal stop) {
+    return work -> {
+      PatchBuffers buffers = borrow(stop);
+      try {
+        buffers.lend(work);
+      } finally {
+        giveBack(buffers);
+      }
+    };
+  }
+
+  private PatchBuffers borrow(StopSignal stop) throws FailureException {
+    enqueue();
+    try {
+      // The signal may write to a connection, so it is checked without the lock.
+      for (Optional<PatchBuffers> got = poll(stop); ; got = poll(stop)) {
+        if (got.isPresent()) {
+          return got.get();
+        }
+        stop.check();
+      }
+    } catch (InterruptedException e) {
+      throw InterruptibleWaits.agentStopping(e);
+    } finally {
+      dequeue();
+    }
+  }
+
+  private synchronized void enqueue() {
+    waiting.add(Thread.currentThread());
+  }
+
+  private synchronized void dequeue() {
+    waiting.remove(Thread.currentThread());
+    notifyAll();
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // The caller loops.
+  private synchronized Optional<PatchBuffers> poll(StopSignal stop) throws InterruptedException {
+    if (Thread.currentThread().equals(waiting.peek())
+        && lent.values().stream().filter(user -> !user.isGivenUp()).count() < count) {
+      PatchBuffers buffers = unused.isEmpty() ? new PatchBuffers() : unused.pop();
+      lent.put(buffers, stop);
+      return Optional.of(buffers);
+    }
+    wait(StopSignal.CHECK_MILLIS);
+    return Optional.empty();
+  }
+
+  private synchronized void giveBack(PatchBuffers buffers) {
+    lent.remove(buffers);
+    if (unused.size() < count) {
+      unused.push(buffers);
+    }
+    notifyAll();
+  }
+}

@@ -1,0 +1,35 @@
+package io.sealift.blocks.patch;
+
+import java.util.List;
+
+/**
+ * One instruction of a patch: copy bytes from the older version, write zeros, or insert new bytes.
+ *
+ * @param length in bytes, at least 1
+ * @param from their position in the older version, or {@link #ZEROS}, or {@link #NEW}
+ */
+record PatchInstruction(int length, long from) {
+  static final long ZEROS = -1;
+
+  /** The bytes are in the patch window's zstd frame. */
+  static final long NEW = -2;
+
+  boolean isCopy() {
+    return from >= 0;
+  }
+
+  /** Returns a part of this instruction. */
+  PatchInstruction slice(int offset, int bytes) {
+    return new PatchInstruction(bytes, isCopy() ? from + offset : from);
+  }
+
+  /** Adds this instruction to a list, or makes the last one longer if this one continues it. */
+  void addTo(List<PatchInstruction> steps) {
+    int last = steps.size() - 1;
+    if (last >= 0 && steps.get(last).slice(steps.get(last).length, length).equals(this)) {
+      steps.set(last, steps.get(last).slice(0, steps.get(last).length + length));
+    } else if (length > 0) {
+      steps.add(this);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.blocks.patch;
+
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * A part of a patch that can be applied without the others, like a window of VCDIFF (RFC 3284). The
+ * formats call it a <em>unit</em>. {@link PatchWindowHeader} describes its bytes.
+ *
+ * @param blocks the blocks that it produces
+ */
+@SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+public record PatchWindow(BlockSet blocks, byte[] bytes) {
+  /** The most plain bytes in the blocks of a patch window: 16 usual blocks. */
+  public static final int MAX_PLAIN_BYTES = 8 << 20;
+
+  /** The most old bytes in a patch window's dictionary. */
+  static final int MAX_DICTIONARY_BYTES = 6 << 20;
+
+  /**
+   * Encoded patch windows are padded to a multiple of this size, so that their lengths reveal less
+   * about the content.
+   */
+  static final int PADDING = 4096;
+
+  /**
+   * The usual limit for the new bytes of a patch window. It is small, because an interruption loses
+   * the window in transit.
+   */
+  private static final int NEW_BYTES = 2 << 20;
+
+  /**
+   * Extra space in a patch window: for the instructions, the list of dictionary pages, and zstd's
+   * overhead on incompressible data.
+   */
+  private static final int PLAN_BYTES = 192 << 10;
+
+  /** The most bytes that a patch window does not take from the older version. */
+  static int maxNewBytes(SnapshotGeometry geometry) {
+    return Math.max(NEW_BYTES, geometry.blockSizeBytes());
+  }
+
+  /** The length of the longest patch window of this disk, in bytes. */
+  public static int maxBytes(SnapshotGeometry geometry) {
+    return maxNewBytes(geometry) + PLAN_BYTES;
+  }
+
+  /** Returns the bitmap of the blocks, followed by the bytes. */
+  public byte[] encode() {
+    byte[] bitmap = blocks.encode();
+    return ByteBuffer.allocate(bitmap.length + bytes.length).put(bitmap).put(bytes).array();
+  }
+
+  /**
+   * Reads the result of {@link #encode}.
+   *
+   * @throws MessageFormatException if the bitmap is empty, or does not fit the segment
+   */
+  public static PatchWindow decode(SnapshotGeometry geometry, int segment, byte[] encoded)
+      throws MessageFormatException {
+    ByteBuffer in = ByteBuffer.wrap(encoded);
+    BlockSet blocks = BlockSet.decode(geometry, segment, in);
+    return new PatchWindow(blocks, Arrays.copyOfRange(encoded, in.position(), encoded.length));
+  }
+}

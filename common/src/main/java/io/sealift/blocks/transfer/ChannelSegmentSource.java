@@ -1,0 +1,155 @@
+package io.sealift.blocks.transfer;
+
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.FingerprintResponder;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.PatchApplier;
+import io.sealift.blocks.patch.PatchBuffers;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.blocks.patch.ReuseGranularity;
+import io.sealift.blocks.transfer.SealedChannel.Kind;
+import io.sealift.blocks.transfer.SealedChannel.Message;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.MessageFormatException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The sender at the other end of a {@link SealedChannel}: a user for an import, an agent for an
+ * export. Confined to one thread.
+ */
+public final class ChannelSegmentSource implements SegmentSource {
+  private final SealedChannel channel;
+  private final BlockHashes hashes;
+  private final Meter meter;
+
+  /**
+   * Counts the transferred bytes of blocks, patches and fingerprints. May block, to enforce a rate
+   * limit.
+   */
+  @FunctionalInterface
+  public interface Meter {
+    void transferred(int bytes) throws FailureException;
+  }
+
+  /**
+   * Reads which blocks the sender has, and their hashes.
+   *
+   * @throws FailureException with {@code DIGEST_MISMATCH} if the block list is malformed, {@code
+   *     TRANSFER_CORRUPT} if it was altered, or the connection's code if that fails
+   */
+  public ChannelSegmentSource(
+      SealedChannel channel, SnapshotGeometry geometry, int segment, Meter meter)
+      throws FailureException {
+    this.channel = channel;
+    this.meter = meter;
+    this.hashes = channel.receiveHashes(geometry, segment);
+  }
+
+  /**
+   * Gets the missing blocks as a patch. Some may stay missing. The sender learns the fingerprints
+   * of the older version, and may use any of its bytes, so it must be allowed to read that version
+   * anyway.
+   *
+   * @param applying is checked while the lender's buffers are in use
+   * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with
+   *     {@code TRANSFER_CORRUPT} if a message was altered
+   */
+  public void patch(
+      SegmentReceiver receiver,
+      DeltaBase older,
+      PageHasher pages,
+      PatchBuffers.Lender lender,
+      StopSignal applying)
+      throws FailureException {
+    BlockSet open = receiver.missing();
+    FingerprintResponder answers =
+        new FingerprintResponder(older, pages, ReuseGranularity.ANY_BYTES, channel.whileWorking());
+    PatchApplier applier = new PatchApplier(older, ReuseGranularity.ANY_BYTES, applying);
+    channel.send(Kind.WANT_UNITS, open.bitmap().getBytes(StandardCharsets.US_ASCII));
+    try {
+      for (Optional<PatchWindow> next = nextUnit(answers);
+          next.isPresent();
+          next = nextUnit(answers)) {
+        if (!next.get().blocks().without(open.toBitSet()).isEmpty()) {
+          throw new MessageFormatException("a unit has blocks that are not wanted");
+        }
+        open = open.without(next.get().blocks().toBitSet());
+        meter.transferred(next.get().bytes().length);
+        var unused = receiver.apply(next.get(), applier, lender);
+      }
+    } catch (MessageFormatException e) {
+      throw SealedChannel.malformed(e);
+    }
+  }
+
+  /**
+   * Answers the sender's questions until its next patch window arrives. Empty after the last one.
+   */
+  private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
+      throws FailureException, MessageFormatException {
+    SnapshotGeometry geometry = hashes.blocks().geometry();
+    int maxBytes = PatchWindow.maxBytes(geometry) + hashes.blocks().encode().length;
+    Message next = channel.receive(maxBytes);
+    for (; next.kind() == Kind.QUESTION; next = channel.receive(maxBytes)) {
+      byte[] answer = answers.respond(next.bytes());
+      channel.send(Kind.ANSWER, answer);
+      meter.transferred(answer.length);
+    }
+    if (next.kind() != Kind.UNIT) {
+      throw SealedChannel.unexpected(next.kind());
+    }
+    return next.bytes().length == 0
+        ? Optional.empty()
+        : Optional.of(PatchWindow.decode(geometry, hashes.blocks().segment(), next.bytes()));
+  }
+
+  /**
+   * Tells the sender that the transfer has succeeded, with a short message.
+   *
+   * @throws FailureException if the connection breaks or times out
+   */
+  public void done(byte[] message) throws FailureException {
+    channel.send(Kind.DONE, message);
+  }
+
+  /**
+   * The block hashes that the sender has announced. Each block is checked against them, but the
+   * caller must verify them against the digest.
+   */
+  public BlockHashes hashes() {
+    return hashes;
+  }
+
+  @Override
+  public LinkSpeed.Sample fetch(BlockSet wanted, BlockConsumer arrivals) throws FailureException {
+    channel.send(Kind.WANT_BLOCKS, wanted.bitmap().getBytes(StandardCharsets.US_ASCII));
+    LinkSpeed.Sample all = LinkSpeed.Sample.NONE;
+    for (int block : wanted.numbers()) {
+      all =
+          all.plus(
+              channel.receiveBlock(
+                  block,
+                  wanted.length(block),
+                  (number, frame) -> arrivals.accept(number, counted(frame))));
+    }
+    return all;
+  }
+
+  /**
+   * Meters a block before it is written, because the writer saves the byte count with the block,
+   * for a later attempt.
+   */
+  private CheckedBlock.FrameReader counted(CheckedBlock.FrameReader frame) {
+    return into -> {
+      int length = frame.readInto(into);
+      meter.transferred(length);
+      return length;
+    };
+  }
+}

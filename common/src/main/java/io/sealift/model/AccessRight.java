@@ -1,0 +1,46 @@
+package io.sealift.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+
+/**
+ * A right that work depends on: an enabled access key, an enabled key of a region, an image, or a
+ * share of an image. Every ticket names the rights that it needs. If a right is withdrawn, all
+ * tickets that need it become invalid.
+ */
+public record AccessRight(@JsonValue String name) {
+  private static final String ACCESS_KEY = "access-key/";
+  private static final int MAX_LENGTH = 200;
+
+  @JsonCreator
+  public AccessRight {
+    if (name.isEmpty() || name.length() > MAX_LENGTH) {
+      throw new IllegalArgumentException("right must have 1 to 200 characters");
+    }
+  }
+
+  public static AccessRight accessKey(String accessKeyId) {
+    return new AccessRight(ACCESS_KEY + accessKeyId);
+  }
+
+  public boolean namesAccessKey() {
+    return name.startsWith(ACCESS_KEY);
+  }
+
+  public static AccessRight key(KeyId keyId) {
+    return new AccessRight("key/" + keyId);
+  }
+
+  public static AccessRight image(ImageId imageId) {
+    return new AccessRight("image/" + imageId);
+  }
+
+  public static AccessRight share(String shareId) {
+    return new AccessRight("share/" + shareId);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

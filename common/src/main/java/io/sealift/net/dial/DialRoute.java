@@ -1,0 +1,47 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One route to a server: directly, or through a proxy.
+ *
+ * @param address the IP address to connect to, which is the proxy's if there is one. Without it,
+ *     all addresses of the name are tried
+ */
+public record DialRoute(
+    Endpoint endpoint, Optional<HttpProxy> proxy, Optional<InetAddress> address) {
+  static DialRoute of(Endpoint endpoint, Optional<HttpProxy> proxy) {
+    return new DialRoute(endpoint, proxy, Optional.empty());
+  }
+
+  /** Dials another port of the same machine, and no other machine. */
+  public Dialer toPort(int port) {
+    return new Dialer(List.of(new DialRoute(new Endpoint(endpoint.host(), port), proxy, address)));
+  }
+
+  Endpoint firstHop() {
+    return proxy.map(HttpProxy::endpoint).orElse(endpoint);
+  }
+
+  public DialRoute withoutAddress() {
+    return of(endpoint, proxy);
+  }
+
+  /**
+   * Returns one route for each address. An address of the other IP version comes second, because
+   * IPv4 or IPv6 is often broken as a whole.
+   */
+  List<DialRoute> at(InetAddress... addresses) {
+    List<InetAddress> order = new ArrayList<>(List.of(addresses));
+    order.stream()
+        .filter(other -> other.getClass() != addresses[0].getClass())
+        .findFirst()
+        .ifPresent(other -> Collections.swap(order, 1, order.indexOf(other)));
+    return order.stream().map(each -> new DialRoute(endpoint, proxy, Optional.of(each))).toList();
+  }
+}

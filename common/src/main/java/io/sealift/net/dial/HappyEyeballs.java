@@ -1,0 +1,200 @@
+package io.sealift.net.dial;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Opens one connection with Happy Eyeballs (RFC 8305): the next address starts when the one before
+ * has failed or is late, and the first success wins. Each lookup and each attempt has a thread,
+ * which reports through a queue. All other state is confined to the caller's thread.
+ */
+final class HappyEyeballs {
+  private static final Duration HEAD_START = Duration.ofMillis(250);
+
+  /**
+   * The delay of the next attempt once an address has accepted. That address is most likely right,
+   * and a second TLS handshake would slow the first.
+   */
+  private static final Duration HANDSHAKE_HEAD_START = Duration.ofMillis(1500);
+
+  /**
+   * The minimum timeout for a tunnel. A proxy must look up the name and connect, even if the caller
+   * expects a server nearby.
+   */
+  private static final int LEAST_TUNNEL_MILLIS = 5_000;
+
+  private static final int POLL_MILLIS = 50;
+  private static final int MAX_ADDRESSES = 16;
+
+  interface NameResolver {
+    InetAddress[] find(String host) throws UnknownHostException;
+  }
+
+  interface Handshake {
+    Socket on(Socket plain) throws IOException;
+  }
+
+  private final Dialer dialer;
+  private final int reachMillis;
+  private final NameResolver names;
+  private final Handshake handshake;
+  private final Optional<DialRoute> last;
+  private final BlockingQueue<Runnable> reports = new LinkedBlockingQueue<>();
+  private final List<DialRoute> waiting = new ArrayList<>();
+  private final List<SocketChannel> losers = new ArrayList<>();
+  private final Map<DialRoute, IOException> failures = new HashMap<>();
+  private Optional<DialedConnection> winner = Optional.empty();
+  private long nextStartNanos = System.nanoTime();
+  private int running;
+
+  HappyEyeballs(Dialer dialer, Duration reach, NameResolver names, Handshake handshake) {
+    this.dialer = dialer;
+    this.reachMillis = Math.toIntExact(reach.toMillis());
+    this.names = names;
+    this.handshake = handshake;
+    this.last = dialer.lastRoute();
+  }
+
+  <E extends Exception> DialedConnection run(Dialer.CancellationCheck<E> wanted)
+      throws IOException, E {
+    enqueue(dialer.ways(), last.map(DialRoute::withoutAddress));
+    try {
+      while (winner.isEmpty()) {
+        wanted.check();
+        if (!waiting.isEmpty() && System.nanoTime() - nextStartNanos >= 0) {
+          start(waiting.remove(0));
+        } else if (waiting.isEmpty() && running == 0) {
+          throw failure();
+        }
+        Optional.ofNullable(reports.poll(POLL_MILLIS, TimeUnit.MILLISECONDS))
+            .ifPresent(Runnable::run);
+      }
+      losers.remove(winner.get().channel());
+      return winner.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the wait was interrupted", e);
+    } finally {
+      losers.forEach(DialedConnection::close);
+    }
+  }
+
+  private void enqueue(List<DialRoute> ways, Optional<DialRoute> first) {
+    waiting.addAll(
+        0,
+        ways.stream()
+            .sorted(Comparator.comparing(way -> !first.equals(Optional.of(way))))
+            .limit(MAX_ADDRESSES)
+            .toList());
+  }
+
+  private void start(DialRoute way) throws IOException {
+    Runnable work = () -> lookUp(way);
+    if (way.address().isPresent()) {
+      SocketChannel channel = SocketChannel.open();
+      losers.add(channel);
+      work = () -> attempt(way, channel);
+    }
+    running++;
+    startNextAfter(HEAD_START);
+    Thread thread = new Thread(work, "dial");
+    thread.setDaemon(true);
+    // Unchecked exceptions also fail the attempt. For example, an IPv6 address causes one on a
+    // machine without IPv6.
+    thread.setUncaughtExceptionHandler((ended, e) -> failed(way, new IOException(e), false));
+    thread.start();
+  }
+
+  private void startNextAfter(Duration pause) {
+    nextStartNanos = System.nanoTime() + pause.toNanos();
+  }
+
+  private void lookUp(DialRoute way) {
+    try {
+      List<DialRoute> found = way.at(names.find(way.firstHop().host()));
+      ended(() -> enqueue(found, last));
+    } catch (UnknownHostException e) {
+      failed(way, e, false);
+    }
+  }
+
+  private void attempt(DialRoute way, SocketChannel channel) {
+    boolean isAccepted = false;
+    try {
+      Socket socket = channel.socket();
+      socket.setTcpNoDelay(true);
+      long begin = System.nanoTime();
+      socket.connect(
+          new InetSocketAddress(way.address().orElseThrow(), way.firstHop().port()), reachMillis);
+      if (way.proxy().isPresent()) {
+        socket.setSoTimeout(Math.max(reachMillis, LEAST_TUNNEL_MILLIS));
+        way.proxy().get().tunnel(socket, way.endpoint());
+      }
+      long roundTrip = System.nanoTime() - begin;
+      isAccepted = true;
+      reports.add(() -> startNextAfter(HANDSHAKE_HEAD_START));
+      DialedConnection dialed = new DialedConnection(way, channel, handshake.on(socket), roundTrip);
+      ended(() -> winner = Optional.of(dialed));
+    } catch (IOException e) {
+      failed(way, e, isAccepted);
+    }
+  }
+
+  /**
+   * Records a failed attempt. Among the addresses of one name, it keeps the error of an address
+   * that accepted the connection, because that error says the most.
+   */
+  private void failed(DialRoute way, IOException cause, boolean isAccepted) {
+    String reason =
+        cause instanceof UnknownHostException ? "unknown host" : String.valueOf(cause.getMessage());
+    IOException problem =
+        isAccepted || way.proxy().isEmpty() || cause instanceof ProxyException
+            ? cause
+            : way.proxy().get().failure(way.endpoint(), reason);
+    ended(
+        () ->
+            failures.merge(way.withoutAddress(), problem, (old, next) -> isAccepted ? next : old));
+  }
+
+  private void ended(Runnable result) {
+    reports.add(
+        () -> {
+          running--;
+          startNextAfter(Duration.ZERO);
+          result.run();
+        });
+  }
+
+  /**
+   * Chooses the error to report: that of the proxy, unless this process last reached the server
+   * directly.
+   */
+  private IOException failure() {
+    boolean wasDirect = last.filter(way -> way.proxy().isEmpty()).isPresent();
+    DialRoute blamed =
+        dialer.ways().stream()
+            .filter(
+                way ->
+                    !wasDirect
+                        && way.proxy().isPresent()
+                        && way.endpoint().equals(dialer.endpoint()))
+            .findFirst()
+            .orElse(dialer.ways().get(0));
+    return Objects.requireNonNull(failures.get(blamed.withoutAddress()));
+  }
+}

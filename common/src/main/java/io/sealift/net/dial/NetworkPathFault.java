@@ -1,0 +1,56 @@
+package io.sealift.net.dial;
+
+/**
+ * Why a port of Sealift cannot be used from this machine.
+ *
+ * @param finding follows {@code cannot reach ADDRESS: }; foreign text in it is quoted
+ */
+public record NetworkPathFault(Cause cause, String finding) {
+
+  /** The causes, ordered by how far the connection got before it failed. */
+  public enum Cause {
+    UNKNOWN_NAME("add it to DNS or /etc/hosts"),
+    NO_ANSWER("check the link, and open this port for this machine"),
+    REFUSED("start the service, or open its port for this machine"),
+    OTHER_MACHINE("check the address, the port forwarding, and any guest login or TLS inspection"),
+    ONLY_OTHER_IP_VERSION("put that address into /etc/hosts, or remove the dead one from DNS"),
+    SILENT("check that the service runs and is not overloaded"),
+    NOT_ADMITTED(
+        "if the site was removed or replaced, or the cluster has a new authority, join again"),
+    CERTIFICATE_DATES("check this machine's clock, or renew the certificate"),
+    LARGE_PACKETS_LOST("lower the MTU of this machine, or turn on MSS clamping in the router");
+
+    private final String remedy;
+
+    Cause(String remedy) {
+      this.remedy = remedy;
+    }
+  }
+
+  public String remedy() {
+    return cause.remedy;
+  }
+
+  /** Whether a failed connection hides this cause: its own error would blame the server. */
+  public boolean isHidden() {
+    return cause == Cause.OTHER_MACHINE
+        || cause == Cause.ONLY_OTHER_IP_VERSION
+        || cause == Cause.LARGE_PACKETS_LOST;
+  }
+
+  /** Whether the right server may have accepted the connection. */
+  public boolean isUnanswered() {
+    return cause == Cause.SILENT || cause == Cause.NOT_ADMITTED;
+  }
+
+  /** The finding and the remedy. */
+  @Override
+  public String toString() {
+    return finding + "; " + remedy();
+  }
+
+  public static NetworkPathFault otherMachine(String sign) {
+    return new NetworkPathFault(
+        Cause.OTHER_MACHINE, "another machine or program answers there (%s)".formatted(sign));
+  }
+}

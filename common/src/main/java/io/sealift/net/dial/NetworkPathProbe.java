@@ -1,0 +1,261 @@
+package io.sealift.net.dial;
+
+import io.sealift.net.dial.NetworkPathFault.Cause;
+import io.sealift.protocol.message.Endpoint;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * Finds out why a port cannot be used. It connects directly, sends no secret, and needs neither
+ * root nor ICMP. A good path costs one connection and about 10 KB.
+ *
+ * <p>The check sends a large request with a large answer. If that stalls, it sends a small request
+ * through a tiny receive window, which makes the server answer in small packets. The packet size is
+ * blamed only if this works quickly, and the large request then stalls again. A slow or hung server
+ * does not behave like that.
+ *
+ * @param tls trusts the right server; empty for a port without TLS. Kafka answers only a client
+ *     with a certificate, and others get the fault {@link Cause#NOT_ADMITTED}.
+ * @param timeout for the connection and for each answer; a bad path takes about two of them
+ */
+public record NetworkPathProbe(
+    Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls, Duration timeout) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Matches host names. TLS allows a name in SNI, but no IP address. */
+  private static final Pattern NAME = Pattern.compile("(?=.*[A-Za-z])[\\w.-]+");
+
+  /** A port that no real server uses. A machine that accepts it accepts every port. */
+  private static final int UNUSED_PORT = 4;
+
+  /** A connection ends after this many timeouts, even if bytes still trickle in. */
+  private static final int MAX_TIMEOUTS = 3;
+
+  private static final NetworkPathFault STALLED =
+      new NetworkPathFault(Cause.SILENT, "it accepts the connection, but does not answer");
+
+  public NetworkPathProbe(Endpoint server, PortKind kind, Optional<SSLSocketFactory> tls) {
+    this(server, kind, tls, TIMEOUT);
+  }
+
+  /**
+   * Probes each address of the server. Empty if one works, or else the fault of the address that
+   * got furthest.
+   */
+  public Optional<NetworkPathFault> fault() {
+    try {
+      return fault(List.of(InetAddress.getAllByName(server.host())));
+    } catch (UnknownHostException e) {
+      return Optional.of(unconnected(e));
+    }
+  }
+
+  Optional<NetworkPathFault> fault(List<InetAddress> addresses) {
+    List<NetworkPathFault> faults = new ArrayList<>();
+    for (InetAddress address : addresses) {
+      Optional<NetworkPathFault> fault = faultAt(address);
+      if (fault.isPresent()) {
+        faults.add(fault.get());
+      } else if (kind == PortKind.KAFKA && address.getClass() != addresses.get(0).getClass()) {
+        String finding =
+            "only %s answers, and Kafka's clients try only the name's other IP version";
+        faults.add(
+            new NetworkPathFault(
+                Cause.ONLY_OTHER_IP_VERSION, finding.formatted(address.getHostAddress())));
+      } else {
+        return Optional.empty();
+      }
+    }
+    return faults.stream().max(Comparator.comparing(NetworkPathFault::cause));
+  }
+
+  private Optional<NetworkPathFault> faultAt(InetAddress address) {
+    Optional<NetworkPathFault> fault = exchange(address, true);
+    if (fault.equals(Optional.of(STALLED))) {
+      fault =
+          new NetworkPathProbe(server, kind, tls, timeout.dividedBy(2)).exchange(address, false);
+      if (fault.isEmpty()) {
+        NetworkPathFault lost =
+            new NetworkPathFault(Cause.LARGE_PACKETS_LOST, "the path loses large packets");
+        return exchange(address, true).map(again -> again.equals(STALLED) ? lost : again);
+      }
+    }
+    return fault.map(
+        found ->
+            found.cause() == Cause.SILENT && acceptsEveryPort(address)
+                ? NetworkPathFault.otherMachine("it accepts connections on every port")
+                : found);
+  }
+
+  private Optional<NetworkPathFault> exchange(InetAddress address, boolean isLarge) {
+    Socket socket;
+    try {
+      socket = connect(address, server.port(), isLarge);
+    } catch (IOException e) {
+      return Optional.of(unconnected(e));
+    }
+    boolean isSecured = false;
+    try (socket) {
+      Socket used = tls.isPresent() ? secure(socket, tls.get()) : socket;
+      isSecured = tls.isPresent();
+      return kind.ask(used, server, isLarge).map(NetworkPathFault::otherMachine);
+    } catch (IOException e) {
+      // With TLS 1.3, a client learns only after its handshake that its certificate was refused.
+      boolean isRefused =
+          kind == PortKind.KAFKA
+              && (isSecured
+                  || String.valueOf(e.getMessage()).matches(".*fatal alert: .*certificate.*"))
+              && !has(e, SocketTimeoutException.class);
+      return Optional.of(
+          isRefused
+              ? new NetworkPathFault(
+                  Cause.NOT_ADMITTED,
+                  "it ends the connection, as it does for a certificate that it refuses")
+              : broken(address, e));
+    }
+  }
+
+  /** The fault of a connection that could not be opened. */
+  public static NetworkPathFault unconnected(IOException e) {
+    if (e instanceof UnknownHostException) {
+      return new NetworkPathFault(Cause.UNKNOWN_NAME, "the name is unknown here");
+    }
+    // Java also throws ConnectException for a missing route, so the message decides.
+    return e instanceof ConnectException && String.valueOf(e.getMessage()).contains("refused")
+        ? new NetworkPathFault(Cause.REFUSED, "connection refused")
+        : new NetworkPathFault(
+            Cause.NO_ANSWER, e instanceof SocketTimeoutException ? "no answer" : "no route");
+  }
+
+  private NetworkPathFault broken(InetAddress address, IOException e) {
+    if (has(e, SocketTimeoutException.class)) {
+      return STALLED;
+    } else if (has(e, CertificateExpiredException.class)) {
+      return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate has expired");
+    } else if (has(e, CertificateNotYetValidException.class)) {
+      return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate is not valid yet");
+    } else if (has(e, CertificateException.class)) {
+      return NetworkPathFault.otherMachine(
+          "its certificate is from " + new IssuerRecorder().at(this, address));
+    } else if (e instanceof SSLException
+        && String.valueOf(e.getMessage()).matches("(?i).*unrecognized (SSL|record).*")) {
+      return NetworkPathFault.otherMachine("it has no TLS");
+    }
+    return new NetworkPathFault(Cause.SILENT, "it accepts the connection, and closes it");
+  }
+
+  private static boolean has(Throwable error, Class<?> cause) {
+    return Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(cause::isInstance);
+  }
+
+  private boolean acceptsEveryPort(InetAddress address) {
+    try (Socket socket = connect(address, UNUSED_PORT, true)) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private Socket connect(InetAddress address, int port, boolean isLarge) throws IOException {
+    int millis = Math.toIntExact(timeout.toMillis());
+    Socket socket = new Socket();
+    CompletableFuture.delayedExecutor(
+            MAX_TIMEOUTS * timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> close(socket));
+    if (!isLarge) {
+      // Forces small packets: Linux raises this value to a window of about 1 KB, and a sender fills
+      // half of it with one packet.
+      socket.setReceiveBufferSize(1);
+    }
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(millis);
+    socket.connect(new InetSocketAddress(address, port), millis);
+    return socket;
+  }
+
+  private static void close(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException ignored) {
+      // A failed close does not change the result of the check.
+    }
+  }
+
+  private Socket secure(Socket socket, SSLSocketFactory trust) throws IOException {
+    // A unique peer name prevents TLS session resumption, which would begin with a large packet.
+    SSLSocket secured =
+        (SSLSocket) trust.createSocket(socket, "check" + System.nanoTime(), server.port(), true);
+    if (NAME.matcher(server.host()).matches()) {
+      SSLParameters parameters = secured.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(server.host().replaceFirst("\\.$", ""))));
+      secured.setSSLParameters(parameters);
+    }
+    secured.startHandshake();
+    return secured;
+  }
+
+  /**
+   * A trust manager that records the issuer of the server's certificate, and then rejects the
+   * certificate.
+   */
+  private static final class IssuerRecorder implements X509TrustManager {
+    private String name = "an unknown authority";
+
+    String at(NetworkPathProbe check, InetAddress address) {
+      try (Socket socket = check.connect(address, check.server.port(), true)) {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, new TrustManager[] {this}, null);
+        check.secure(socket, context.getSocketFactory()).close();
+      } catch (IOException | GeneralSecurityException expected) {
+        // The handshake always fails.
+      }
+      return name;
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      name = PortKind.shown(chain[0].getIssuerX500Principal().getName());
+      throw new CertificateException("only read");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type)
+        throws CertificateException {
+      throw new CertificateException("not a server");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.sealift.net.dial;
+
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.config.Loopback;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Finds the cause of a failed connection if its error would wrongly blame the server. A result is
+ * cached, because many workers fail together, and then retry. Thread-safe.
+ */
+public final class PathFaultDetector {
+  private static final long KEPT_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final Map<Endpoint, Result> RESULTS = new ConcurrentHashMap<>();
+
+  private record Result(Optional<NetworkPathFault> fault, long atNanos) {}
+
+  private PathFaultDetector() {}
+
+  /**
+   * Probes the route that worked last, or else the first route. This may take 15 seconds. Empty for
+   * a proxy, which hides the path behind it, and for a loopback address.
+   */
+  public static Optional<NetworkPathFault> of(
+      Dialer server, PortKind kind, Optional<SSLSocketFactory> tls) {
+    DialRoute way = server.lastRoute().orElse(server.ways().get(0));
+    if (way.proxy().isPresent()
+        || Loopback.isLoopback(way.endpoint().host())
+        || Thread.currentThread().isInterrupted()) {
+      return Optional.empty();
+    }
+    RESULTS.values().removeIf(old -> System.nanoTime() - old.atNanos() > KEPT_NANOS);
+    return RESULTS
+        .computeIfAbsent(
+            way.endpoint(),
+            port -> new Result(new NetworkPathProbe(port, kind, tls).fault(), System.nanoTime()))
+        .fault()
+        .filter(NetworkPathFault::isHidden);
+  }
+
+  /**
+   * Checks whether a fault of the network path has caused a failure.
+   *
+   * @throws IOException that names the fault, if there is one; an {@code SSLException} if the
+   *     failure was one
+   */
+  public static void requireNone(
+      Exception failure, Dialer server, PortKind kind, Optional<SSLSocketFactory> tls)
+      throws IOException {
+    Optional<NetworkPathFault> fault = of(server, kind, tls);
+    if (fault.isPresent()) {
+      String message = "cannot reach %s: %s".formatted(server.endpoint(), fault.get());
+      // Keep the exception's type, because callers give up sooner after a TLS failure.
+      throw failure instanceof SSLException
+          ? new SSLException(message, failure)
+          : new IOException(message, failure);
+    }
+  }
+}

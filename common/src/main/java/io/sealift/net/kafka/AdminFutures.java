@@ -1,0 +1,40 @@
+package io.sealift.net.kafka;
+
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+
+/** Waits for the answers of Kafka's admin client. */
+public final class AdminFutures {
+  private AdminFutures() {}
+
+  /**
+   * Waits for the answer and returns it.
+   *
+   * @throws KafkaException if Kafka refuses or does not answer
+   * @throws InterruptedException even if the answer is there: a closing role fails its own calls
+   */
+  public static <T> T await(KafkaFuture<T> future) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof KafkaException refused
+          ? refused
+          : new KafkaException(e.getCause());
+    }
+  }
+
+  /** Returns the settings that have a value. */
+  static Map<String, String> settings(Config config) {
+    return config.entries().stream()
+        .filter(entry -> entry.value() != null)
+        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+  }
+}

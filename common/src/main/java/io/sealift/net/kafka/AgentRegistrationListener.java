@@ -1,0 +1,65 @@
+package io.sealift.net.kafka;
+
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.MessageFormatException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.BiConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/** Keeps the registry of agents up to date from the agents' registrations. */
+public final class AgentRegistrationListener extends AgeAwareHandler {
+  private final RegionMessageDecoder<AgentMessage> codec =
+      RegionMessageDecoder.of(AgentMessage.class);
+  private final SiteTokenBucket budget = SiteTokenBucket.ofRecords();
+  private final AgentRegistry agents;
+  private final InstantSource steady;
+  private BiConsumer<AgentMessage, Instant> observer = (message, at) -> {};
+
+  /**
+   * Listens to the agents of all regions.
+   *
+   * @param steady the clock of the registry, which must not jump
+   * @param clock this machine's clock, to compare with the times of old records
+   */
+  public AgentRegistrationListener(
+      AgentRegistry agents, InstantSource steady, InstantSource clock) {
+    super(clock);
+    this.agents = agents;
+    this.steady = steady;
+  }
+
+  /**
+   * Also gives each message and its time to the observer. Must be called before the first record.
+   */
+  public AgentRegistrationListener observedBy(BiConsumer<AgentMessage, Instant> other) {
+    observer = observer.andThen(other);
+    return this;
+  }
+
+  @Override
+  public void handle(ConsumerRecord<String, byte[]> record) {
+    if (!budget.admits(record)) {
+      return;
+    }
+    Instant at = steady.instant().minus(ageOf(record));
+    try {
+      if (record.value() == null) {
+        agents.left(RegionMessageDecoder.agent(record));
+        return;
+      }
+      AgentMessage message = codec.decode(record);
+
+      if (message instanceof AgentRegistered agent) {
+        agents.recordRegistration(agent, at);
+      }
+      observer.accept(message, at);
+    } catch (MessageFormatException e) {
+      // The engine reads the same record, and warns if it is malformed.
+      e.newer()
+          .ifPresent(why -> agents.recordNewerRelease(Topics.regionOf(record.topic()), why, at));
+    }
+  }
+}

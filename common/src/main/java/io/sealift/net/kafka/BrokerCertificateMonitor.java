@@ -1,0 +1,110 @@
+package io.sealift.net.kafka;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.telemetry.CertificateGauges;
+import io.sealift.security.tls.CertificateExpiry;
+import io.sealift.security.tls.Pem;
+import io.sealift.security.tls.ServerCertificateProbe;
+import io.sealift.security.tls.TlsCertificate;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.utils.Utils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks regularly when the certificates of the bootstrap servers expire, because brokers do not
+ * warn about this. Has a thread.
+ */
+public final class BrokerCertificateMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificateMonitor.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The time between checks: a quarter of the shortest certificate lifetime, so that a renewal is
+   * seen before it is overdue.
+   */
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
+
+  private final KafkaSettings settings;
+  private final MeterRegistry meters;
+  private final InstantSource clock;
+  // The last certificate of each broker. It is kept while the broker does not respond.
+  private final Map<String, X509Certificate> shown = new ConcurrentHashMap<>();
+  private final BackgroundScheduler repeating = new BackgroundScheduler("broker-certificates");
+
+  private BrokerCertificateMonitor(
+      KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
+    this.settings = settings;
+    this.meters = meters;
+    this.clock = clock;
+  }
+
+  /**
+   * Starts the checks, if the clients use TLS. The gauge is registered after the first successful
+   * check.
+   */
+  public static BrokerCertificateMonitor start(
+      KafkaSettings settings, MeterRegistry meters, InstantSource clock) {
+    BrokerCertificateMonitor certificates = new BrokerCertificateMonitor(settings, meters, clock);
+    if (settings.hasTls()) {
+      certificates.repeating.repeat(Duration.ZERO, INTERVAL, certificates::look);
+    }
+    return certificates;
+  }
+
+  private void look() {
+    boolean first = shown.isEmpty();
+    for (String server : settings.bootstrapServers().split(",", -1)) {
+      try {
+        shown.put("Kafka at " + server.strip(), read(settings, server));
+      } catch (IOException | IllegalArgumentException e) {
+        LOGGER
+            .atDebug()
+            .addKeyValue("address", server)
+            .addKeyValue("reason", e.getMessage())
+            .log("cannot see a broker's certificate");
+      }
+    }
+    if (first && !shown.isEmpty()) {
+      CertificateGauges.register(
+          meters,
+          "kafka-broker",
+          clock,
+          () -> Collections.min(shown.values().stream().map(CertificateExpiry::of).toList()));
+    }
+  }
+
+  /** The certificate that each broker showed last, by the broker's name in messages. */
+  public Map<String, X509Certificate> shown() {
+    return Map.copyOf(shown);
+  }
+
+  private static X509Certificate read(KafkaSettings settings, String server) throws IOException {
+    Endpoint address = Endpoint.of(Utils.getHost(server.strip()), Utils.getPort(server.strip()));
+    return ServerCertificateProbe.of(address, own(settings), TIMEOUT);
+  }
+
+  // Loads this client's certificate. Without it, brokers that require a client certificate would
+  // log a failure for each check.
+  private static Optional<TlsCertificate> own(KafkaSettings settings) throws IOException {
+    Optional<Path> file = settings.clientCertificate();
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new TlsCertificate(Pem.certificates(file.get()), Pem.privateKey(file.get())));
+  }
+
+  @Override
+  public void close() {
+    repeating.close();
+  }
+}

@@ -1,0 +1,114 @@
+package io.sealift.net.kafka;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.telemetry.MetricNames;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the brokers every five seconds how much space their disks have left. If a broker does not
+ * answer, its last value stays: it may have stopped because its disk is full. A broker is forgotten
+ * when it is unregistered. Has a thread.
+ */
+public final class BrokerDiskMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(BrokerDiskMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long MEBIBYTE = 1 << 20;
+
+  private final ClockSafeClient<Admin> admin;
+  private final long reserveBytes;
+  private final BackgroundScheduler repeating = new BackgroundScheduler("broker-disks");
+  private volatile Map<Integer, Long> freeBytes = Map.of();
+
+  private BrokerDiskMonitor(KafkaSettings settings, long reserveBytes) {
+    this.admin = ClockSafeClient.admin(settings.admin(TIMEOUT));
+    this.reserveBytes = reserveBytes;
+  }
+
+  /**
+   * Starts to poll the brokers.
+   *
+   * @param reserveBytes a disk with less free space counts as full
+   */
+  public static BrokerDiskMonitor start(
+      KafkaSettings settings, long reserveBytes, MeterRegistry meters) {
+    BrokerDiskMonitor disks = new BrokerDiskMonitor(settings, reserveBytes);
+    Gauge unusedGauge =
+        Gauge.builder(MetricNames.KAFKA_DISK_FREE, disks, BrokerDiskMonitor::least)
+            .baseUnit("bytes")
+            .register(meters);
+    disks.repeating.repeat(Duration.ZERO, INTERVAL, disks::ask);
+    return disks;
+  }
+
+  private void ask() throws InterruptedException {
+    try {
+      var withStopped = new DescribeClusterOptions().includeFencedBrokers(true);
+      Collection<Node> registered =
+          AdminFutures.await(admin.get().describeCluster(withStopped).nodes());
+      List<Integer> brokers =
+          registered.stream().filter(node -> !node.isFenced()).map(Node::id).toList();
+      Map<Integer, Long> now = new HashMap<>(freeBytes);
+      now.keySet().retainAll(registered.stream().map(Node::id).toList());
+      for (var answer : admin.get().describeLogDirs(brokers).descriptions().entrySet()) {
+        try {
+          AdminFutures.await(answer.getValue()).values().stream()
+              .flatMapToLong(directory -> directory.usableBytes().stream())
+              .min()
+              .ifPresent(free -> now.put(answer.getKey(), free));
+        } catch (KafkaException e) {
+          // Continue with the other brokers, because their disks may be full.
+          logUnknown(e);
+        }
+      }
+      freeBytes = Map.copyOf(now);
+    } catch (KafkaException e) {
+      logUnknown(e);
+    }
+  }
+
+  private static void logUnknown(KafkaException cause) {
+    LOGGER
+        .atDebug()
+        .addKeyValue("reason", cause.getMessage())
+        .log("the space on a broker's disk is unknown");
+  }
+
+  private double least() {
+    return freeBytes.values().stream().mapToDouble(Long::doubleValue).min().orElse(Double.NaN);
+  }
+
+  /**
+   * Names the broker with the fullest disk, if this disk counts as full. Empty while nothing is
+   * known.
+   */
+  public Optional<String> shortage() {
+    return freeBytes.entrySet().stream()
+        .min(Map.Entry.comparingByValue())
+        .filter(fullest -> fullest.getValue() < reserveBytes)
+        .map(
+            fullest ->
+                "the disk of Kafka's broker %d has %d MiB free, and %d MiB must stay free"
+                    .formatted(
+                        fullest.getKey(), fullest.getValue() / MEBIBYTE, reserveBytes / MEBIBYTE));
+  }
+
+  @Override
+  public void close() {
+    repeating.close();
+    admin.close(Duration.ofSeconds(1));
+  }
+}

@@ -1,0 +1,81 @@
+package io.sealift.net.kafka;
+
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects when the machine's clock goes back by more than a second. Kafka's clients use this clock
+ * to measure their waits. After a step back by an hour, a poll of 100 ms takes an hour, and so does
+ * the next connection. Only a new client helps.
+ */
+final class ClockStepDetector {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ClockStepDetector.class);
+
+  // Declared before SYSTEM, whose initializer reads it.
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  /** The clock of this machine. */
+  static final ClockStepDetector SYSTEM = watched();
+
+  private static final long TOLERANCE_MILLIS = 1_000;
+
+  private final InstantSource source;
+  private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger stepsBack = new AtomicInteger();
+
+  // Used only by the thread that calls look().
+  private long highestLead;
+
+  ClockStepDetector(InstantSource source) {
+    this.source = source;
+    this.highestLead = lead();
+  }
+
+  private static ClockStepDetector watched() {
+    ClockStepDetector clock = new ClockStepDetector(InstantSource.system());
+    new BackgroundScheduler("wall-clock").repeat(Duration.ZERO, LOOK, clock::check);
+    return clock;
+  }
+
+  /** Compares the clock with a monotonic one. Must be called by only one thread. */
+  void check() {
+    long lead = lead();
+    if (lead < highestLead - TOLERANCE_MILLIS) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("seconds", (highestLead - lead) / 1000)
+          .log("the wall clock went back, replacing Kafka's clients");
+      highestLead = lead;
+      int unused = stepsBack.incrementAndGet();
+      alarms.forEach(Runnable::run);
+    }
+    highestLead = Math.max(highestLead, lead);
+  }
+
+  private long lead() {
+    return source.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  int stepsBack() {
+    return stepsBack.get();
+  }
+
+  /**
+   * Runs {@code alarm} after each step back, until {@link #removeListener} is called. It must be
+   * fast and must not fail.
+   */
+  void addListener(Runnable alarm) {
+    alarms.add(alarm);
+  }
+
+  void removeListener(Runnable alarm) {
+    alarms.remove(alarm);
+  }
+}

@@ -1,0 +1,62 @@
+package io.sealift.net.kafka;
+
+import io.sealift.net.dial.NetworkPathFault;
+import io.sealift.net.dial.NetworkPathProbe;
+import io.sealift.net.dial.PortKind;
+import io.sealift.protocol.message.Endpoint;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+
+/** Checks the path to Kafka, with the certificates that Kafka's clients use. */
+public final class KafkaPathProbe {
+  private KafkaPathProbe() {}
+
+  /**
+   * Empty if the path to one of the brokers is good.
+   *
+   * @throws KafkaException if the certificates cannot be read
+   */
+  public static Optional<NetworkPathFault> fault(KafkaSettings kafka) {
+    Optional<SSLSocketFactory> tls = kafka.hasTls() ? Optional.of(tls(kafka)) : Optional.empty();
+    Optional<NetworkPathFault> fault = Optional.empty();
+    for (String server : kafka.bootstrapServers().split(",", -1)) {
+      fault = new NetworkPathProbe(Endpoint.parse(server.strip()), PortKind.KAFKA, tls).fault();
+      if (fault.isEmpty()) {
+        break;
+      }
+    }
+    return needsLogin(kafka) ? fault.filter(found -> !found.isUnanswered()) : fault;
+  }
+
+  /** Whether the brokers want SASL. This check does not log in, so they never answer it. */
+  public static boolean needsLogin(KafkaSettings kafka) {
+    return String.valueOf(kafka.admin().get("security.protocol"))
+        .toUpperCase(Locale.ROOT)
+        .startsWith("SASL");
+  }
+
+  /**
+   * Returns an error message if the network path has a fault that Kafka's clients would blame on
+   * the broker.
+   */
+  public static Optional<String> hiddenFault(KafkaSettings kafka) {
+    try {
+      return fault(kafka)
+          .filter(NetworkPathFault::isHidden)
+          .map(fault -> "cannot reach Kafka at %s: %s".formatted(kafka.bootstrapServers(), fault));
+    } catch (KafkaException unreadableCertificate) {
+      return Optional.empty();
+    }
+  }
+
+  private static SSLSocketFactory tls(KafkaSettings kafka) {
+    try (DefaultSslEngineFactory engines = new DefaultSslEngineFactory()) {
+      engines.configure(AdminClientConfig.configDef().parse(kafka.admin()));
+      return engines.sslContext().getSocketFactory();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package io.sealift.net.kafka;
+
+import io.sealift.net.dial.DialedConnection;
+import io.sealift.net.dial.Dialer;
+import io.sealift.protocol.message.Endpoint;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Tests the connection from this machine to Kafka. Thread-safe. */
+public final class KafkaReachability {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Set<String> WITH_DEAD_ADDRESS = ConcurrentHashMap.newKeySet();
+
+  private KafkaReachability() {}
+
+  /**
+   * Returns this machine's address on a connection to the first broker that accepts one.
+   *
+   * @param servers {@code host:port}, separated by commas
+   * @throws IllegalArgumentException if one of them has another form
+   * @throws IOException if none accepts a connection
+   */
+  public static String ownAddress(String servers) throws IOException {
+    List<Endpoint> brokers =
+        Stream.of(servers.split(",", -1)).map(String::strip).map(Endpoint::parse).toList();
+    try (DialedConnection broker = Dialer.of(brokers).open(TIMEOUT)) {
+      if (!broker
+          .socket()
+          .getInetAddress()
+          .equals(InetAddress.getByName(broker.way().endpoint().host()))) {
+        WITH_DEAD_ADDRESS.add(servers);
+      }
+      return broker.socket().getLocalAddress().getHostAddress();
+    } catch (IOException e) {
+      String reason =
+          e instanceof UnknownHostException
+              ? "the name is unknown here; add it to DNS or /etc/hosts"
+              : "%s; start it, or open its port for this machine".formatted(e.getMessage());
+      throw new IOException("cannot reach Kafka at %s: %s".formatted(servers, reason), e);
+    }
+  }
+
+  /** Whether a broker has accepted at another address than the first one of its name. */
+  static boolean hasDeadAddress(String servers) {
+    return WITH_DEAD_ADDRESS.contains(servers);
+  }
+}

@@ -1,0 +1,103 @@
+package io.sealift.net.kafka;
+
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.security.tls.ReloadingCertificate;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a starting role wait for Kafka without a limit. Logs each new reason once.
+ *
+ * @param reasons also receives each new reason
+ */
+public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaStartupWait.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The role's first request. */
+  @FunctionalInterface
+  public interface Request {
+    void send(Admin admin) throws InterruptedException;
+  }
+
+  /** Returns when a broker answers. */
+  public void untilReachable() throws InterruptedException {
+    until(admin -> AdminFutures.await(admin.describeCluster().nodes()));
+  }
+
+  /**
+   * Repeats the request until it succeeds. A name lookup may delay an interrupt.
+   *
+   * @throws KafkaException if waiting does not help, for example for a wrong setting
+   */
+  public void until(Request request) throws InterruptedException {
+    RetryLoop outage = new RetryLoop(Backoff.CONNECTION);
+    RetryLoop refusal = new RetryLoop(Backoff.REFUSAL);
+    for (String logged = ""; ; ) {
+      String reason;
+      RetryLoop retries = outage;
+      try {
+        send(request);
+        return;
+      } catch (IOException e) {
+        reason = String.valueOf(e.getMessage());
+      } catch (RetriableException e) {
+        reason =
+            KafkaPathProbe.hiddenFault(kafka)
+                .orElse(
+                    "Kafka does not answer; check its brokers, and the addresses that they"
+                        + " advertise");
+      } catch (AuthenticationException e) {
+        reason = KafkaPathProbe.hiddenFault(kafka).orElseGet(() -> explain(e));
+        retries = refusal;
+      } catch (AuthorizationException e) {
+        reason =
+            "Kafka gives no access: no coordinator has started, the region was removed, this"
+                + " machine was replaced, or a restore is not confirmed";
+        retries = refusal;
+      }
+      if (!reason.equals(logged)) {
+        LOGGER.atWarn().addKeyValue("reason", reason).log("waiting for Kafka");
+        reasons.accept(reason);
+        logged = reason;
+      }
+      retries.pause();
+    }
+  }
+
+  private void send(Request request) throws IOException, InterruptedException {
+    // Connect directly first, because Kafka's client throws the same exception for an unknown host
+    // as for a wrong setting.
+    String unused = KafkaReachability.ownAddress(kafka.bootstrapServers());
+    Admin admin = Admin.create(kafka.admin(TIMEOUT));
+    try {
+      request.send(admin);
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  private String explain(AuthenticationException refused) {
+    try {
+      var unused = ReloadingCertificate.open(kafka.clientCertificate(), Instant.now());
+    } catch (IOException e) {
+      return e.getMessage() + "; but first check this machine's clock";
+    }
+    Throwable cause = refused;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return "authentication with Kafka fails (%s); check the credentials and this machine's clock"
+        .formatted(cause.getMessage());
+  }
+}

@@ -1,0 +1,114 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A token bucket for each site, which limits the load that one site can put on the others. A single
+ * cost may overdraw the bucket, so that no honest message is too large. Confined to one thread.
+ */
+public final class SiteTokenBucket {
+  private static final Logger LOGGER = LoggerFactory.getLogger(SiteTokenBucket.class);
+  private static final int BYTES_PER_RECORD = 8 << 10;
+  private static final long WARNING_MILLIS = Duration.ofMinutes(10).toMillis();
+
+  private static final class Balance {
+    double spent;
+    long atMillis;
+    long warnsAtMillis;
+  }
+
+  private final String what;
+  private final long most;
+  private final double perSecond;
+  private final Map<String, Balance> balances = new HashMap<>();
+
+  private SiteTokenBucket(String what, long most, double perSecond) {
+    this.what = what;
+    this.most = most;
+    this.perSecond = perSecond;
+  }
+
+  /**
+   * The budget for a region's Kafka records, which {@link #admits} spends. A region with 1,000 busy
+   * agents writes half as many records.
+   */
+  public static SiteTokenBucket ofRecords() {
+    return new SiteTokenBucket("records", 10_000, 2_000);
+  }
+
+  /** The budget for bad records, which each cost a dead letter and a line in the log. */
+  public static SiteTokenBucket ofFaults() {
+    return new SiteTokenBucket("bad records", 100, 1.0 / 60);
+  }
+
+  /**
+   * The budget for bytes that no user asked for, and that every site may have to download: the
+   * addresses of 1,000 agents at once, and then 41 MB a month.
+   */
+  public static SiteTokenBucket ofChanges() {
+    return new SiteTokenBucket("changes", 1 << 20, 16);
+  }
+
+  /**
+   * The budget for the head office's backups to one site: 16 MiB at once, and then 104 MB a month.
+   */
+  public static SiteTokenBucket ofBackups() {
+    return new SiteTokenBucket("backups", 16 << 20, 40);
+  }
+
+  /**
+   * The budget for the logs that administrators ask a site for: about 70 at once, and then 21 MB a
+   * month.
+   */
+  public static SiteTokenBucket ofLogs() {
+    return new SiteTokenBucket("requests for logs", 4 << 20, 8);
+  }
+
+  /**
+   * The budget for the checks that a site runs and sends unasked: about 12 at once, and then 2 MB a
+   * month.
+   */
+  public static SiteTokenBucket ofChecks() {
+    return new SiteTokenBucket("changed checks", 384 << 10, 0.75);
+  }
+
+  /**
+   * Pays for a record of a region's topic, or returns false if the reader must skip it. The
+   * broker's timestamps count, so a reader that catches up skips no more than one that was in time.
+   */
+  public boolean admits(ConsumerRecord<?, ?> record) {
+    int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
+    return take(record.topic(), cost, record.timestamp());
+  }
+
+  /**
+   * Pays the cost, or returns false if nothing is left.
+   *
+   * @param spender names the region in the warning; there must be only a few for each region
+   * @param millis the time of any clock; a step back refills nothing
+   */
+  public boolean take(String spender, long cost, long millis) {
+    Balance balance = balances.computeIfAbsent(spender, any -> new Balance());
+    double refill = Math.max(0, millis - balance.atMillis) * perSecond / 1000;
+    balance.spent = Math.max(0, balance.spent - refill);
+    balance.atMillis = millis;
+    if (balance.spent < most) {
+      balance.spent += (double) cost;
+      return true;
+    }
+    if (millis >= balance.warnsAtMillis) {
+      balance.warnsAtMillis = millis + WARNING_MILLIS;
+      LOGGER
+          .atWarn()
+          .addKeyValue("subject", spender)
+          .addKeyValue("reason", "too many " + what)
+          .log("a site is over its budget, and the excess is ignored");
+    }
+    return false;
+  }
+}

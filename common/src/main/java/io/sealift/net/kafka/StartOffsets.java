@@ -1,0 +1,35 @@
+package io.sealift.net.kafka;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Finds where a reader starts. */
+final class StartOffsets {
+  private StartOffsets() {}
+
+  /** Returns the first offsets since this time, or without a time the start of each partition. */
+  static Map<TopicPartition, Long> of(
+      KafkaConsumer<?, ?> consumer, List<TopicPartition> partitions, Optional<Instant> since) {
+    if (since.isEmpty()) {
+      return consumer.beginningOffsets(partitions);
+    }
+    Map<TopicPartition, Long> first = new HashMap<>(consumer.endOffsets(partitions));
+    Map<TopicPartition, Long> times = new HashMap<>();
+    partitions.forEach(partition -> times.put(partition, since.get().toEpochMilli()));
+    Map<TopicPartition, @Nullable OffsetAndTimestamp> found = consumer.offsetsForTimes(times);
+    found.forEach(
+        (partition, offset) -> {
+          if (offset != null) {
+            first.put(partition, offset.offset());
+          }
+        });
+    return first;
+  }
+}

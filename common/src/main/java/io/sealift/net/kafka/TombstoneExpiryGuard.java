@@ -1,0 +1,100 @@
+package io.sealift.net.kafka;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long a reader has not been at the end of its topics. Kafka removes old tombstones,
+ * and a reader that continues later does not notice this. Confined to the reader's thread.
+ *
+ * <p>Three clocks count. The monotonic one stops while a machine sleeps. The wall clock of a
+ * restored virtual machine can be late. Then the brokers' timestamps on new records show the gap.
+ */
+final class TombstoneExpiryGuard {
+  /** How long the journal keeps tombstones, at least. */
+  static final Duration TOMBSTONES = Duration.ofDays(1);
+
+  private static final Duration LONGEST = TOMBSTONES.dividedBy(2);
+
+  /** How often the reader asks Kafka for the end offsets. */
+  private static final Duration QUERY_INTERVAL = Duration.ofMinutes(10);
+
+  private record Moment(long nanos, Instant wall) {}
+
+  /** The topics' end offsets, which Kafka returned after this moment. */
+  private record EndOffsets(Moment at, Map<TopicPartition, Long> ends) {}
+
+  private final InstantSource wall;
+  private final LongSupplier nanos;
+  private Moment atEnd;
+  private @Nullable EndOffsets open;
+
+  /**
+   * Whether the reader has not reached the end offsets since its start. Its records are old then.
+   */
+  private boolean isStarting = true;
+
+  private Instant newestRecord = Instant.EPOCH;
+
+  TombstoneExpiryGuard(InstantSource wall, LongSupplier nanos) {
+    this.wall = wall;
+    this.nanos = nanos;
+    this.atEnd = now();
+  }
+
+  private Moment now() {
+    return new Moment(nanos.getAsLong(), wall.instant());
+  }
+
+  /**
+   * Returns whether tombstones may be missing. The reader must then start again, and skip the
+   * records that it has just fetched.
+   */
+  boolean wasTooLong(Iterable<? extends ConsumerRecord<?, ?>> fetched) {
+    Instant before = newestRecord.isAfter(atEnd.wall()) ? newestRecord : atEnd.wall();
+    for (ConsumerRecord<?, ?> record : fetched) {
+      newestRecord = Instant.ofEpochMilli(record.timestamp());
+    }
+    boolean jumps = !isStarting && newestRecord.isAfter(before.plus(LONGEST));
+    if (!jumps && !isOver(LONGEST)) {
+      return false;
+    }
+    atEnd = now();
+    open = null;
+    isStarting = true;
+    return true;
+  }
+
+  private boolean isOver(Duration time) {
+    Moment now = now();
+    return now.nanos() - atEnd.nanos() > time.toNanos()
+        || now.wall().isAfter(atEnd.wall().plus(time));
+  }
+
+  /**
+   * Queries the end offsets periodically. Returns true once for each query, when the reader has
+   * reached these offsets. Polling alone cannot tell an idle topic from a broker that does not
+   * respond.
+   */
+  boolean reachedEnd(
+      Supplier<Map<TopicPartition, Long>> ends, Predicate<Map<TopicPartition, Long>> hasReached) {
+    if (open == null && (isStarting || isOver(QUERY_INTERVAL))) {
+      open = new EndOffsets(now(), ends.get());
+    }
+    if (open == null || isOver(LONGEST) || !hasReached.test(open.ends())) {
+      return false;
+    }
+    atEnd = open.at();
+    open = null;
+    isStarting = false;
+    return true;
+  }
+}

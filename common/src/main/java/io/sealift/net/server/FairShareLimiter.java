@@ -1,0 +1,46 @@
+package io.sealift.net.server;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Shares a limited number of slots among clients, so that a few clients cannot starve the others. A
+ * client gets no more slots when it has half as many as are still free. So one client gets at most
+ * a third of them, and there is always room for another one. Safe for use by many threads.
+ *
+ * @param <C> identifies a client
+ */
+public final class FairShareLimiter<C> {
+  private final int most;
+  private final Map<C, Integer> taken = new HashMap<>();
+  private int size;
+
+  public FairShareLimiter(int most) {
+    this.most = most;
+  }
+
+  /** Takes a slot for the client. Returns false if the client has reached its fair share. */
+  public synchronized boolean tryAcquire(C client) {
+    if (2 * taken.getOrDefault(client, 0) >= most - size) {
+      return false;
+    }
+    add(client);
+    return true;
+  }
+
+  /** Takes a slot, even if none is free. */
+  public synchronized void add(C client) {
+    taken.merge(client, 1, Integer::sum);
+    size++;
+  }
+
+  /** Returns the number of free slots. It can be negative after {@link #add}. */
+  public synchronized int available() {
+    return most - size;
+  }
+
+  public synchronized void release(C client) {
+    taken.computeIfPresent(client, (key, count) -> count == 1 ? null : count - 1);
+    size--;
+  }
+}

@@ -1,0 +1,136 @@
+package io.sealift.net.server;
+
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prepares the TCP sockets of this process for bad routers. Kafka's clients, Java's HTTP client and
+ * the SDK for S3 hide their sockets, and Java has no option for the packet size. So this class
+ * finds the sockets by their file descriptors. Without Linux, it does nothing. Thread-safe.
+ */
+public final class TcpSocketTuning {
+  /** The time between two calls of {@link #keepAlive}. */
+  static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /**
+   * The idle time before a TCP keep-alive probe, because some routers forget a connection after 30
+   * seconds. The probes cost 11 MB a month for each connection.
+   */
+  private static final int IDLE_SECONDS = 25;
+
+  /**
+   * The TCP maximum segment size (MSS) for packets of 1,280 bytes, which pass every usual tunnel.
+   * It adds 0.7 % of headers.
+   */
+  private static final int SEGMENT_BYTES = 1_240;
+
+  // Linux: <asm-generic/socket.h>, <netinet/in.h> and <linux/tcp.h>.
+  private static final int SOL_SOCKET = 1;
+  private static final int IPPROTO_TCP = 6;
+  private static final int TCP_MAXSEG = 2;
+  private static final int TCP_KEEPIDLE = 4;
+  private static final int TCP_KEEPINTVL = 5;
+  private static final int TCP_KEEPCNT = 6;
+  private static final int SO_ACCEPTCONN = 30;
+  private static final int SO_PROTOCOL = 38;
+
+  /**
+   * The time between unanswered keep-alive probes. It is short, so that a retry arrives before the
+   * router forgets the connection.
+   */
+  private static final int REPEAT_SECONDS = 2;
+
+  /**
+   * The number of unanswered probes before TCP gives up. They take four minutes, so each protocol's
+   * own timeout fires first.
+   */
+  private static final int REPEATS = 120;
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(TcpSocketTuning.class);
+  private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+
+  private TcpSocketTuning() {}
+
+  /**
+   * Sets options on a socket. It must not close the socket, because the file descriptor may have
+   * been reused meanwhile.
+   */
+  @FunctionalInterface
+  private interface Change {
+    void of(Socket socket) throws IOException;
+  }
+
+  /** Turns on TCP keep-alive for each connection to another machine. */
+  static void keepAlive() {
+    change(
+        socket -> {
+          if (socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE) != IDLE_SECONDS
+              && isOutside(socket.remoteAddress())) {
+            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPIDLE, IDLE_SECONDS);
+            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, REPEAT_SECONDS);
+            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, REPEATS);
+          }
+          // A library may turn keep-alive off while it prepares a new connection.
+          if (!socket.isKeepAlive() && isOutside(socket.remoteAddress())) {
+            socket.setKeepAlive(true);
+          }
+        });
+  }
+
+  /**
+   * Clamps the TCP maximum segment size (MSS) of a listening port, so that both sides of each new
+   * connection send small packets. Path MTU discovery often fails, because many firewalls drop its
+   * ICMP messages.
+   *
+   * @return the port
+   */
+  public static int clampSegmentSize(int port) {
+    change(
+        socket -> {
+          InetSocketAddress own = socket.localAddress();
+          if (isOutside(own)
+              && own.getPort() == port
+              && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) != 0) {
+            socket.setIntOpt(IPPROTO_TCP, TCP_MAXSEG, SEGMENT_BYTES);
+          }
+        });
+    return port;
+  }
+
+  private static boolean isOutside(@Nullable InetSocketAddress address) {
+    return address != null && !address.getAddress().isLoopbackAddress();
+  }
+
+  private static void change(Change change) {
+    if (!Epoll.isAvailable()) {
+      return;
+    }
+    for (String number : Objects.requireNonNullElse(DESCRIPTORS.toFile().list(), new String[0])) {
+      try {
+        if (Files.readSymbolicLink(DESCRIPTORS.resolve(number)).toString().startsWith("socket:")) {
+          Socket socket = new Socket(Integer.parseInt(number));
+          if (socket.getIntOpt(SOL_SOCKET, SO_PROTOCOL) == IPPROTO_TCP) {
+            change.of(socket);
+          }
+        }
+      } catch (IOException | ChannelException e) {
+        LOGGER.atTrace().setCause(e).log("a socket was closed meanwhile");
+      }
+    }
+  }
+
+  /** Loads the library that the other methods would load at their first call. */
+  public static void loadNativeCode() {
+    boolean unused = Epoll.isAvailable();
+  }
+}

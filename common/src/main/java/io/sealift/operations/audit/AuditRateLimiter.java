@@ -1,0 +1,128 @@
+package io.sealift.operations.audit;
+
+import io.sealift.operations.audit.AuditEntry.Actor;
+import io.sealift.operations.audit.AuditEntry.Outcome;
+import io.sealift.operations.audit.AuditEntry.What;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Limits how many records one account can add in a minute, so that no account can push the records
+ * of its earlier actions out of the log. Actions above the limit are counted, and each kind gets
+ * one summary. Guarded by the owner's lock.
+ */
+final class AuditRateLimiter {
+  /** The most accepted actions of one account in a minute. */
+  static final int MOST_ACCEPTED = 1_000;
+
+  /** The most refused actions of one account in a minute. */
+  static final int MOST_REFUSED = 100;
+
+  /**
+   * The most refused actions without a valid signature in a minute, from all addresses together.
+   */
+  static final int MOST_UNSIGNED = 1_000;
+
+  /** The action's name in a record that sums up refused requests. */
+  static final String REFUSED_REQUESTS = "requests refused";
+
+  /**
+   * Refusals with these codes are only counted, because a limit has already refused the request.
+   */
+  private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
+
+  /**
+   * Each access key has this many records in a minute, even if another key has used up the
+   * account's limit.
+   */
+  static final int RESERVED_FOR_KEY = 10;
+
+  private static final int MOST_SUMMARIES = 1_000;
+  private static final long MINUTE_SECONDS = 60;
+
+  private record Spender(Optional<String> account, boolean isAccepted) {
+    int most() {
+      if (isAccepted) {
+        return MOST_ACCEPTED;
+      }
+      return account.isPresent() ? MOST_REFUSED : MOST_UNSIGNED;
+    }
+  }
+
+  private record Summary(Actor who, String action, Outcome outcome) {
+    private static final Actor OTHERS =
+        new Actor(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
+
+    /** Omits the name of a refused action, because the client chose this text. */
+    static Summary of(AuditEntry entry) {
+      Actor who = entry.who();
+      Optional<String> address = who.account().isPresent() ? Optional.empty() : who.address();
+      return new Summary(
+          new Actor(
+              who.account(),
+              Optional.empty(),
+              who.account().isPresent() ? who.accessKeyId() : Optional.empty(),
+              address),
+          entry.outcome() == Outcome.ACCEPTED ? entry.what().action() : REFUSED_REQUESTS,
+          entry.outcome());
+    }
+
+    Summary ofOthers() {
+      return new Summary(
+          OTHERS, outcome == Outcome.ACCEPTED ? "requests accepted" : REFUSED_REQUESTS, outcome);
+    }
+
+    AuditEntry entry(long count) {
+      return new AuditEntry(
+          who, What.of(action), List.of(), outcome, Optional.empty(), Optional.of(count));
+    }
+  }
+
+  private final Map<Spender, Integer> spent = new HashMap<>();
+  private final Map<Summary, Long> above = new LinkedHashMap<>();
+  private final Map<String, Integer> spentByKey = new HashMap<>();
+  private long minute;
+
+  /** Returns whether the action is within the limit. Counts the action if it is not. */
+  boolean take(AuditEntry entry, Instant now) {
+    long present = Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS);
+    if (present != minute) {
+      minute = present;
+      spent.clear();
+      spentByKey.clear();
+    }
+    Spender spender = new Spender(entry.who().account(), entry.outcome() == Outcome.ACCEPTED);
+    if (!LIMITED.contains(entry.code().orElse("")) && spend(spender, entry.who())) {
+      return true;
+    }
+    Summary summary = Summary.of(entry);
+    boolean hasRoom = above.size() < MOST_SUMMARIES || above.containsKey(summary);
+    above.merge(hasRoom ? summary : summary.ofOthers(), 1L, Long::sum);
+    return false;
+  }
+
+  private boolean spend(Spender spender, Actor who) {
+    boolean isReserved =
+        who.account().isPresent()
+            && who.accessKeyId().isPresent()
+            && spentByKey.merge(who.accessKeyId().get(), 1, Integer::sum) <= RESERVED_FOR_KEY;
+    return spent.merge(spender, 1, Integer::sum) <= spender.most() || isReserved;
+  }
+
+  /**
+   * Returns and clears the summaries: one for each account or address, action and outcome above the
+   * limit.
+   */
+  List<AuditEntry> summaries() {
+    List<AuditEntry> summaries = new ArrayList<>();
+    above.forEach((summary, count) -> summaries.add(summary.entry(count)));
+    above.clear();
+    return summaries;
+  }
+}

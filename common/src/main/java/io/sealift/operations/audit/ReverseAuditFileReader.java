@@ -1,0 +1,100 @@
+package io.sealift.operations.audit;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.commons.io.input.ReversedLinesFileReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a file of records and its older, numbered files, newest record first. Confined to one
+ * thread.
+ */
+final class ReverseAuditFileReader implements Closeable {
+  private static final int BLOCK_BYTES = 64 << 10;
+  // Reads time and id without parsing the whole record, because a search may skip millions of
+  // records.
+  private static final Pattern BEGINNING =
+      Pattern.compile("\\{\"time\":\"([^\"Z]{1,40})Z\",\"id\":\"([^\"]{1,200})\"");
+
+  /**
+   * A line that starts like a record.
+   *
+   * @param time without the Z at its end, so that the order of the texts is the order of the times
+   */
+  record Line(String time, String id, String text) {}
+
+  private final Path file;
+  private final int kept;
+  private int number;
+  private @Nullable ReversedLinesFileReader reader;
+  private Optional<Line> next = Optional.empty();
+
+  ReverseAuditFileReader(Path file, int kept) throws IOException {
+    this.file = file;
+    this.kept = kept;
+    advance();
+  }
+
+  /** The newest line that {@link #advance} has not passed yet. */
+  Optional<Line> next() {
+    return next;
+  }
+
+  void advance() throws IOException {
+    do {
+      next = number <= kept ? read() : Optional.empty();
+    } while (next.isEmpty() && number <= kept);
+  }
+
+  /**
+   * Reads the next line, if it is a record. At the end of a file, continues with the next older
+   * file.
+   */
+  private Optional<Line> read() throws IOException {
+    ReversedLinesFileReader lines = reader == null ? open() : reader;
+    reader = lines;
+    @Nullable String text = lines == null ? null : lines.readLine();
+    if (text == null) {
+      close();
+      number++;
+      return Optional.empty();
+    }
+    Matcher beginning = BEGINNING.matcher(text);
+    return beginning.lookingAt()
+        ? Optional.of(new Line(beginning.group(1), beginning.group(2), text))
+        : Optional.empty();
+  }
+
+  private @Nullable ReversedLinesFileReader open() throws IOException {
+    Path each = AuditFile.numbered(file, number);
+    if (!Files.exists(each)) {
+      return null;
+    }
+    try {
+      return ReversedLinesFileReader.builder()
+          .setPath(each)
+          .setBufferSize(BLOCK_BYTES)
+          .setCharset(US_ASCII)
+          .get();
+    } catch (NoSuchFileException e) {
+      // The writer has just renamed the file.
+      return null;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (reader != null) {
+      reader.close();
+      reader = null;
+    }
+  }
+}

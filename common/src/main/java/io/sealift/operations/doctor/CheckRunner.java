@@ -1,0 +1,127 @@
+package io.sealift.operations.doctor;
+
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.ActingUser;
+import io.sealift.runtime.privilege.ServiceUser;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Runs checks at the same time, so that all checks of a dead link or disk share one timeout.
+ * Confined to one thread.
+ */
+public final class CheckRunner {
+  private static final Duration LIMIT = Duration.ofSeconds(40);
+
+  private static final Map<String, Set<String>> CAUSES =
+      Map.of(
+          "ready",
+          Set.of("service", "certificate", "name", "port", "packet-size"),
+          "certificate",
+          Set.of("clock"));
+
+  private record Subject(String check, String name) {}
+
+  private final Map<Subject, Future<List<CheckResult>>> started = new LinkedHashMap<>();
+
+  /** Starts a check with several lines, unless it has started for this subject. */
+  public void startAll(String check, Object subject, Callable<List<CheckResult>> work) {
+    FutureTask<List<CheckResult>> task = new FutureTask<>(work);
+    if (started.putIfAbsent(new Subject(check, subject.toString()), task) == null) {
+      Thread thread = new Thread(task, "check-" + check);
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  public void start(String check, Object subject, Callable<CheckResult> work) {
+    startAll(check, subject, () -> List.of(work.call()));
+  }
+
+  public void add(CheckResult result) {
+    started.put(
+        new Subject(result.check(), result.text().text()),
+        CompletableFuture.completedFuture(List.of(result)));
+  }
+
+  /** Waits for the results. They have the order of their starts, and equal ones appear once. */
+  public List<CheckResult> results() throws InterruptedException {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    Set<CheckResult> results = new LinkedHashSet<>();
+    for (var entry : started.entrySet()) {
+      Subject subject = entry.getKey();
+      try {
+        results.addAll(entry.getValue().get(end - System.nanoTime(), TimeUnit.NANOSECONDS));
+      } catch (TimeoutException e) {
+        entry.getValue().cancel(true);
+        results.add(
+            CheckResult.failed(
+                subject.check(),
+                "%s gives no answer in %d seconds".formatted(subject.name(), LIMIT.toSeconds()),
+                "check the disk, mount or server behind it"));
+      } catch (ExecutionException e) {
+        results.add(
+            unfinished(
+                subject.check(), subject.name(), Objects.requireNonNullElse(e.getCause(), e)));
+      }
+    }
+    return withoutConsequences(results);
+  }
+
+  /**
+   * Marks failures that follow from another failed check as not checked, so that the user sees the
+   * root cause.
+   */
+  public static List<CheckResult> withoutConsequences(Collection<CheckResult> results) {
+    List<String> failed =
+        results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
+    return results.stream()
+        .map(
+            result ->
+                result.hasFailed()
+                        && !Collections.disjoint(
+                            failed, CAUSES.getOrDefault(result.check(), Set.of()))
+                    ? CheckResult.notChecked(
+                        result.check(), "fix the other failure first: " + result.text().text())
+                    : result)
+        .toList();
+  }
+
+  /** The result of a check that ended with an exception. */
+  public static CheckResult unfinished(String check, String subject, Throwable cause) {
+    if (cause instanceof AccessDeniedException && ActingUser.startedAsRoot()) {
+      return CheckResult.failed(
+          check,
+          "the services may not read " + subject,
+          "let the user %s read it".formatted(ServiceUser.NAME));
+    }
+    return cause instanceof AccessDeniedException
+        ? CheckResult.notChecked(
+            check, "this user may not read %s; run the doctor as root".formatted(subject))
+        : CheckResult.failed(
+            check,
+            subject
+                + ": "
+                + (cause instanceof IOException problem
+                    ? Directories.reason(problem)
+                    : cause.getMessage()),
+            "correct this, and run the doctor again");
+  }
+}

@@ -1,0 +1,126 @@
+package io.sealift.operations.doctor;
+
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Removes secrets from text that leaves the machine. Sealift logs none, but a library or a server
+ * may repeat one in an error. A secret is found by its value if the machine has it, and otherwise
+ * by its form. Thread-safe.
+ */
+public final class SecretRedactor {
+  public static final String HIDDEN = "[hidden]";
+
+  /** The minimum length of a known secret. A shorter value would also hide ordinary words. */
+  private static final int SHORTEST = 6;
+
+  private static final int MAX_FILE_BYTES = 64 << 10;
+  private static final String WORDS =
+      "secret|passw|passphrase|token|credential|signature|jaas|cookie|authorization|(?:api|private|keystore).?key|sealift_login";
+  private static final Pattern SECRET_NAME = Pattern.compile("(?i)" + WORDS);
+  private static final Pattern NAMES_A_FILE = Pattern.compile("(?i).*(file|directory)");
+  private static final Pattern URL_PASSWORD = Pattern.compile(":(?!//)(\\S+)@");
+
+  /** Patterns that match secrets. Each match is hidden, except for its first capture group. */
+  private static final List<Pattern> FORMS =
+      Stream.of(
+              "(?s)()-----BEGIN [A-Z ]*PRIVATE KEY.*?(?:-----END [A-Z ]*-----|\\z)",
+              // A URL keeps only its server, because the path of a webhook and the query of a
+              // download are secrets.
+              "(://)[^\\s\"]+(?=@)",
+              "(?i)(https?://[^\\s/?\"]+[/?])[^\\s\"]+",
+              "(\\b(?:Bearer|Basic) )[^\\s\"]+",
+              "(?i)((?:" + WORDS + ")[\\w-]{0,20}+(?<!file)(?:=|\": ?))(?:\"[^\"]*\"|\\S+)",
+              "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
+              // Our tokens and the recovery key, and those of Vault and AWS.
+              "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
+              // Secrets of access keys, tickets and generated passwords. Ids are too short to
+              // match, and hiding a digest does little harm.
+              "()(?<![\\w+/-])(?=[\\w+/-]{0,40}[A-Z])(?:[\\w+-][\\w+/-]{39,}+=*|/[\\w+/]{42}=)",
+              "()[a-zA-Z0-9]{40,}")
+          .map(Pattern::compile)
+          .toList();
+
+  /** The known secrets, the longest first, because one may contain another. */
+  private final Set<String> known =
+      new ConcurrentSkipListSet<>(
+          Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
+
+  /** Learns the secrets among these variables or settings, by their names. */
+  public void learn(Map<?, ?> values) {
+    values.forEach(
+        (key, value) -> {
+          String name = String.valueOf(key);
+          if (SECRET_NAME.matcher(name).find()) {
+            if (NAMES_A_FILE.matcher(name).matches()) {
+              learn(Path.of(String.valueOf(value).replace("\0", "").strip()));
+            } else {
+              learn(String.valueOf(value));
+            }
+          }
+          URL_PASSWORD
+              .matcher(String.valueOf(value))
+              .results()
+              .forEach(found -> learn(found.group(1)));
+        });
+  }
+
+  /** Learns a file with one secret, or with lines {@code name = secret}. */
+  public void learn(Path file) {
+    try {
+      if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {
+        new String(SymlinkSafeFile.readAllBytes(file), StandardCharsets.UTF_8)
+            .lines()
+            .forEach(
+                line -> {
+                  learn(line);
+                  learn(line.substring(line.indexOf('=') + 1));
+                });
+      }
+    } catch (IOException e) {
+      // If the file cannot be read, only the patterns can find its secret.
+    }
+  }
+
+  public void learn(String secret) {
+    if (secret.strip().length() >= SHORTEST) {
+      known.add(secret.strip());
+    }
+  }
+
+  /** Returns the text without secrets. */
+  public String redact(String text) {
+    String rest = text;
+    for (String secret : known) {
+      rest = rest.replace(secret, HIDDEN);
+    }
+    for (Pattern form : FORMS) {
+      rest = form.matcher(rest).replaceAll("$1" + HIDDEN);
+    }
+    return rest;
+  }
+
+  public CheckResult redact(CheckResult result) {
+    return new CheckResult(
+        result.check(),
+        result.verdict(),
+        quote(result.text().text()),
+        result.remedy().map(remedy -> quote(remedy.text())));
+  }
+
+  public UntrustedText quote(String text) {
+    return new UntrustedText(redact(text));
+  }
+}

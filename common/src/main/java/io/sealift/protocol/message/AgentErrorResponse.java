@@ -1,0 +1,32 @@
+package io.sealift.protocol.message;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.release.NewerReleaseException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * An agent's refusal that names its reason.
+ *
+ * @param message may have any characters
+ */
+public record AgentErrorResponse(FailureCode code, String message) {
+  private record Fields(FailureCode code, Optional<String> message) {}
+
+  /**
+   * Parses the body of an agent's error response. A code that only a newer release knows becomes
+   * {@code NEEDS_UPGRADE}, and keeps its message.
+   *
+   * @throws IOException if the body is not a refusal in JSON
+   */
+  public static AgentErrorResponse read(String body) throws IOException {
+    try {
+      Fields fields = PeerJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
+      return new AgentErrorResponse(fields.code(), fields.message().orElse(""));
+    } catch (NewerReleaseException e) {
+      return new AgentErrorResponse(
+          FailureCode.NEEDS_UPGRADE, "the agent's answer " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.sealift.protocol.message;
+
+import java.util.regex.Pattern;
+
+/**
+ * Text from other people or programs that users read, for example an agent's reason, a tag or a
+ * description. Some characters control a terminal or change the order of a line, so that a reader
+ * sees something else. These are control characters (also those above ASCII, such as U+009B), line
+ * separators, bidirectional marks and invisible characters. The joiners of Persian words and of
+ * emojis are allowed.
+ */
+public final class TextSanitizer {
+  /** The most characters that {@link #of(String)} keeps. */
+  public static final int MAX_CHARACTERS = 1_000;
+
+  /** The reason for refusing a field with such characters. */
+  public static final String REFUSAL = "must not have control or bidirectional characters";
+
+  /**
+   * Matches control and invisible characters. That includes the four Hangul fillers, which are
+   * letters that show nothing.
+   */
+  private static final Pattern STEERING =
+      Pattern.compile(
+          "[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}\\u115f\\u1160\\u3164\\uffa0&&[^\\u200c\\u200d]]");
+
+  private static final String CUT = "…";
+
+  private TextSanitizer() {}
+
+  /** Whether the text has no character that controls a terminal or a page. */
+  public static boolean isPrintable(String text) {
+    return !STEERING.matcher(text).find();
+  }
+
+  /**
+   * Returns the text with a question mark for each character that controls a terminal or a page.
+   */
+  public static String printable(String text) {
+    return STEERING.matcher(text).replaceAll("?");
+  }
+
+  /**
+   * Returns the same JSON object with all control and invisible characters escaped. The object must
+   * be in one line.
+   */
+  public static String escapedJson(String json) {
+    return STEERING.matcher(json).replaceAll(found -> escaped(found.group()));
+  }
+
+  private static String escaped(String character) {
+    StringBuilder units = new StringBuilder();
+    character.chars().forEach(unit -> units.append("\\\\u%04x".formatted(unit)));
+    return units.toString();
+  }
+
+  /** Returns the printable text. If it is too long, returns its beginning and an ellipsis. */
+  public static String of(String text) {
+    return of(text, MAX_CHARACTERS);
+  }
+
+  static String of(String text, int mostCharacters) {
+    if (text.length() <= mostCharacters) {
+      return printable(text);
+    }
+    int end = mostCharacters - CUT.length();
+    boolean splitsPair = Character.isHighSurrogate(text.charAt(end - 1));
+    return printable(text.substring(0, splitsPair ? end - 1 : end)) + CUT;
+  }
+}

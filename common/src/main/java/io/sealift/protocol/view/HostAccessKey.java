@@ -1,0 +1,27 @@
+package io.sealift.protocol.view;
+
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageName;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An enabled access key that may read in a region, as the region knows it. It has no secret: the
+ * public key only lets an agent check a {@link HostProof}.
+ *
+ * @param images the names in its scope; empty for all names
+ * @param transfer the mode that the cluster's settings allow, as in {@code DownloadJson}
+ */
+public record HostAccessKey(
+    String accessKeyId,
+    AccountId account,
+    String publicKey,
+    List<String> images,
+    Optional<Instant> expiresAt,
+    String transfer) {
+  /** Whether the scope includes a name. That does not mean that the account may see it. */
+  public boolean covers(AccountId owner, String name) {
+    return ImageName.isInScope(images, account, owner, name);
+  }
+}

@@ -1,0 +1,14 @@
+package io.sealift.runtime.config;
+
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Keys for another system's client. All keys with one prefix are accepted as text.
+ *
+ * @param prefix ends with a dot, for example {@code kafka.client.}
+ * @param problem takes a key without the prefix and its value, and returns why operators may not
+ *     set it. Must not quote the value, which may be secret
+ */
+public record PassThroughKeys(
+    String prefix, BiFunction<String, String, Optional<String>> problem) {}

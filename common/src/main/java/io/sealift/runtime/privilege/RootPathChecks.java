@@ -1,0 +1,248 @@
+package io.sealift.runtime.privilege;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Decides whether another user can change what a path means. Every path passes while this thread is
+ * not root, because the kernel then limits the harm. A path need not exist yet. Thread-safe.
+ */
+public final class RootPathChecks {
+  private static final Pattern DESCRIPTOR = Pattern.compile("/proc/\\d+/fd/\\d+");
+
+  private static final int STICKY = 01000;
+  private static final int GROUP_WRITE = 020;
+  private static final int OTHERS_WRITE = 02;
+  private static final int MAX_LINKS = 40;
+
+  /**
+   * The system property that turns off the checks of locations and contents. It is for containers,
+   * where root has no more rights than the owners of the files.
+   */
+  private static final String TRUST_ALL = "sealift.trust-all-directories";
+
+  /** The environment variables that name the directories with the logins and the cache. */
+  private static final List<String> HOMES = List.of("HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME");
+
+  /** What must be safe from other users. */
+  private enum Strictness {
+    /** The directories and links. As in Git, the user who has called sudo is trusted. */
+    LOCATION,
+    /** The directories and links, and also the content of the file. */
+    CONTENT,
+    /**
+     * Like {@link #CONTENT}, but the caller of sudo is not trusted, because a timer may outlive
+     * that user's right to call sudo.
+     */
+    ONLY_ROOT
+  }
+
+  /**
+   * The first place of a path that another user can change.
+   *
+   * @param resolved the whole path, with the links before that place resolved
+   */
+  record Exposure(String cause, Path resolved) {}
+
+  private RootPathChecks() {}
+
+  /**
+   * Refuses root's environment if it names a directory of another user, as after {@code su}.
+   *
+   * @throws UntrustedPathException if another user can change one of these directories
+   */
+  public static void requireHomes(Map<String, String> environment) throws IOException {
+    for (String name : HOMES) {
+      String value = environment.getOrDefault(name, "");
+      if (!value.isBlank()) {
+        requireOnlyRoot(
+            Path.of(value), name, "use sudo -i, or set %s to a directory of root".formatted(name));
+      }
+    }
+  }
+
+  /**
+   * Checks a path without trusting the user who has called sudo.
+   *
+   * @param what names the path for the user, as {@code --run}
+   * @throws UntrustedPathException unless only root can change the path and its content
+   */
+  public static void requireOnlyRoot(Path path, String what, String advice) throws IOException {
+    Optional<String> flaw = whyUntrusted(path);
+    if (flaw.isPresent()) {
+      throw new UntrustedPathException(what + ": " + refusal(path, flaw.get(), advice));
+    }
+  }
+
+  /**
+   * Checks the directories and links of a path.
+   *
+   * @throws UntrustedPathException if another user can redirect the path
+   */
+  public static void requireSafeLocation(Path path) throws IOException {
+    require(path, Strictness.LOCATION);
+  }
+
+  /**
+   * Checks the location and the permissions of a file, such as settings or a login.
+   *
+   * @throws UntrustedPathException if another user can redirect the path or write the file
+   */
+  public static void requireSafeContent(Path file) throws IOException {
+    require(file, Strictness.CONTENT);
+  }
+
+  private static void require(Path path, Strictness demand) throws IOException {
+    Optional<String> flaw = whyUntrusted(path, demand);
+    if (flaw.isPresent()) {
+      throw new UntrustedPathException(
+          refusal(
+              path,
+              flaw.get(),
+              "use a directory that only root can write, or run this as that user, with runuser or"
+                  + " setpriv"));
+    }
+  }
+
+  static String refusal(Path path, String cause, String advice) {
+    return "root does not trust %s, because %s; %s".formatted(path, cause, advice);
+  }
+
+  /** Says why {@link #requireOnlyRoot} refuses a path. */
+  public static Optional<String> whyUntrusted(Path path) throws IOException {
+    return whyUntrusted(path, Strictness.ONLY_ROOT);
+  }
+
+  private static Optional<String> whyUntrusted(Path path, Strictness demand) throws IOException {
+    try {
+      return walk(path.toAbsolutePath(), demand, 0).map(Exposure::cause);
+    } catch (NoSuchFileException e) {
+      // Check the normalized path too, because Java creates "missing/../name" as "name".
+      Path normal = path.toAbsolutePath().normalize();
+      return normal.equals(path.toAbsolutePath()) ? Optional.empty() : whyUntrusted(normal, demand);
+    }
+  }
+
+  /**
+   * Finds the first part of the path that another user can change.
+   *
+   * @throws NoSuchFileException for a missing part, because it may be a link a moment later
+   */
+  static Optional<Exposure> exposure(Path path) throws IOException {
+    try {
+      return walk(path.toAbsolutePath(), Strictness.LOCATION, 0);
+    } catch (NoSuchFileException e) {
+      throw (IOException) new NoSuchFileException(path.toString()).initCause(e);
+    }
+  }
+
+  /** Follows the path as the kernel does, and looks at each directory and link on the way. */
+  private static Optional<Exposure> walk(Path path, Strictness demand, int links)
+      throws IOException {
+    if (!ActingUser.isRoot()
+        || (demand != Strictness.ONLY_ROOT && Boolean.getBoolean(TRUST_ALL))
+        || !path.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return Optional.empty();
+    }
+    Entry parent = Entry.of(Objects.requireNonNull(path.getRoot()));
+    // In a user namespace, the system's directories belong to an id that stands for the real root.
+    int system = parent.uid;
+    for (int i = 0; i < path.getNameCount() && parent.isDirectory; i++) {
+      Entry entry = Entry.of(parent.path.resolve(path.getName(i)).normalize());
+      boolean isLast = i + 1 == path.getNameCount();
+      Path rest = isLast ? Path.of("") : path.subpath(i + 1, path.getNameCount());
+      Optional<String> cause =
+          entry.foreignOwner(parent, demand, system).or(() -> entry.otherWriters(demand, isLast));
+      if (cause.isPresent()) {
+        return Optional.of(new Exposure(cause.get(), entry.path.resolve(rest).normalize()));
+      }
+      if (entry.isLink && !(isLast && entry.isDescriptor())) {
+        return links == MAX_LINKS
+            ? Optional.of(new Exposure("its links form a loop", path))
+            : walk(
+                parent.path.resolve(Files.readSymbolicLink(entry.path)).resolve(rest),
+                demand,
+                links + 1);
+      }
+      parent = entry;
+    }
+    return Optional.empty();
+  }
+
+  /** One name of a path. All facts come from one system call, so they describe the same file. */
+  private record Entry(Path path, int uid, int gid, int mode, boolean isDirectory, boolean isLink) {
+    static Entry of(Path path) throws IOException {
+      Map<String, Object> facts =
+          Files.readAttributes(
+              path, "unix:uid,gid,mode,isDirectory,isSymbolicLink", LinkOption.NOFOLLOW_LINKS);
+      Function<String, Object> fact = name -> Objects.requireNonNull(facts.get(name));
+      return new Entry(
+          path,
+          (int) fact.apply("uid"),
+          (int) fact.apply("gid"),
+          (int) fact.apply("mode"),
+          (boolean) fact.apply("isDirectory"),
+          (boolean) fact.apply("isSymbolicLink"));
+    }
+
+    /**
+     * Whether this is a link in {@code /proc/PID/fd}. It leads to an open file, regardless of the
+     * target that it shows.
+     */
+    boolean isDescriptor() {
+      return DESCRIPTOR.matcher(path.toString()).matches();
+    }
+
+    Optional<String> foreignOwner(Entry parent, Strictness demand, int system) throws IOException {
+      // The owner of a file can replace it only in a directory like /tmp.
+      boolean matters =
+          isDirectory || isLink || demand != Strictness.LOCATION || (parent.mode & STICKY) != 0;
+      // In a container, the kernel's own entries may belong to an unknown user.
+      boolean isOfKernel = Set.of("/proc", "/proc/self").contains(path.toString());
+      if (!matters
+          || isOfKernel
+          || uid == 0
+          || uid == system
+          || isOfCaller(demand, "SUDO_UID", uid)) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          "%s belongs to %s"
+              .formatted(path, Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).getName()));
+    }
+
+    Optional<String> otherWriters(Strictness demand, boolean isLast) {
+      // In a directory like /tmp, others can add names, but cannot replace those of root.
+      boolean protectsNames = !isDirectory || (mode & STICKY) != 0;
+      if (isLink || (protectsNames && (!isLast || demand == Strictness.LOCATION))) {
+        return Optional.empty();
+      }
+      if ((mode & OTHERS_WRITE) != 0) {
+        return Optional.of("all users can write to " + path);
+      }
+      // A user's private group has the same number as the user.
+      boolean isPrivateGroup =
+          isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
+      // Also root's group counts: this bit is set if an access control list lets any user write.
+      return (mode & GROUP_WRITE) != 0 && !isPrivateGroup
+          ? Optional.of("a group can write to " + path)
+          : Optional.empty();
+    }
+
+    private static boolean isOfCaller(Strictness demand, String variable, int id) {
+      return demand != Strictness.ONLY_ROOT
+          && id != 0
+          && Integer.toString(id).equals(System.getenv(variable));
+    }
+  }
+}

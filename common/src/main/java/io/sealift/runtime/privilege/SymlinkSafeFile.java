@@ -1,0 +1,175 @@
+package io.sealift.runtime.privilege;
+
+import com.sun.jna.LastErrorException;
+import com.sun.jna.Native;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A file that root may read although another user controls its directory. From that directory on,
+ * no link is followed. So the user can offer only files that are really there. All other paths are
+ * used as they are.
+ *
+ * <p>Each way to open one throws {@link UntrustedPathException} at such a link.
+ */
+public final class SymlinkSafeFile implements Closeable {
+  private final Path path;
+  private final Closeable descriptor;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+
+  private SymlinkSafeFile(Path path, Closeable descriptor) {
+    this.path = path;
+    this.descriptor = descriptor;
+  }
+
+  /**
+   * Opens a file, a directory or a socket for callers that need a path.
+   *
+   * @throws UntrustedPathException if root would follow a link that another user can change
+   */
+  public static SymlinkSafeFile of(Path file) throws IOException {
+    Optional<RootPathChecks.Exposure> exposure = RootPathChecks.exposure(file);
+    if (exposure.isEmpty()) {
+      return new SymlinkSafeFile(file, () -> {});
+    }
+    requireNoLink(file, file.toRealPath(), exposure.get());
+    Path descriptors = Path.of("/proc/self/fd").toRealPath();
+    int number;
+    try {
+      number = Descriptors.open(exposure.get().resolved().toString(), Descriptors.ONLY_PATH);
+    } catch (LastErrorException | LinkageError e) {
+      throw new IOException("cannot open %s: %s".formatted(file, e.getMessage()), e);
+    }
+    SymlinkSafeFile opened =
+        new SymlinkSafeFile(
+            descriptors.resolve(Integer.toString(number)), () -> Descriptors.close(number));
+    try {
+      // Check again after opening: the descriptor's link in /proc shows the file's real path.
+      requireNoLink(file, Files.readSymbolicLink(opened.path), exposure.get());
+      return opened;
+    } catch (IOException e) {
+      opened.close();
+      throw e;
+    }
+  }
+
+  private static void requireNoLink(Path file, Path real, RootPathChecks.Exposure exposure)
+      throws UntrustedPathException {
+    if (!real.equals(exposure.resolved())) {
+      throw new UntrustedPathException(
+          RootPathChecks.refusal(
+              file,
+              "it passes a link, and " + exposure.cause(),
+              "if the link is yours, name its target"));
+    }
+  }
+
+  /**
+   * Like {@link Files#newInputStream}, but safe for root. Thread-safe.
+   *
+   * @throws UntrustedPathException if root finds a link or a special file in a directory of another
+   *     user
+   */
+  public static InputStream newInputStream(Path file) throws IOException {
+    Optional<RootPathChecks.Exposure> exposure = RootPathChecks.exposure(file);
+    return exposure.isEmpty()
+        ? Files.newInputStream(file)
+        : Channels.newInputStream(openWithoutLinks(file, exposure.get()));
+  }
+
+  /**
+   * Like {@link Files#readAllBytes}, but safe for root. Thread-safe.
+   *
+   * @throws UntrustedPathException as {@link #newInputStream} does
+   */
+  public static byte[] readAllBytes(Path file) throws IOException {
+    try (InputStream input = newInputStream(file)) {
+      return input.readAllBytes();
+    }
+  }
+
+  /** Returns a path that refers to this file until it is closed, also in child processes. */
+  public Path path() {
+    return path;
+  }
+
+  private static SeekableByteChannel openWithoutLinks(Path file, RootPathChecks.Exposure exposure)
+      throws IOException {
+    Path whole = exposure.resolved();
+    // These checks only give a clear message. The opening below follows no links, so it is safe
+    // without them.
+    requireNoLink(file, file.toRealPath(), exposure);
+    if (Files.readAttributes(whole, BasicFileAttributes.class).isOther()) {
+      throw new UntrustedPathException(
+          RootPathChecks.refusal(file, exposure.cause(), "only a regular file can be read there"));
+    }
+    try (DirectoryStream<Path> top = Files.newDirectoryStream(whole.getRoot())) {
+      if (top instanceof SecureDirectoryStream<Path> directory) {
+        return openBelow(directory, whole, 0);
+      }
+      throw new UntrustedPathException(
+          RootPathChecks.refusal(file, exposure.cause(), "run this as another user than root"));
+    }
+  }
+
+  private static SeekableByteChannel openBelow(
+      SecureDirectoryStream<Path> directory, Path whole, int index) throws IOException {
+    Path name = whole.getName(index);
+    if (index + 1 == whole.getNameCount()) {
+      return directory.newByteChannel(
+          name, Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS));
+    }
+    try (SecureDirectoryStream<Path> next =
+        directory.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+      return openBelow(next, whole, index + 1);
+    }
+  }
+
+  /**
+   * Whether the opened file has no other name. Without {@code fs.protected_hardlinks}, a user can
+   * link any file of root into a directory, and remove that link again at any moment.
+   */
+  boolean hasOneName() throws IOException {
+    return Files.isDirectory(path)
+        || (Files.getAttribute(path, "unix:nlink").equals(1)
+            && !(Files.isSymbolicLink(path)
+                && Files.readSymbolicLink(path).toString().endsWith(" (deleted)")));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (!isClosed.getAndSet(true)) {
+      descriptor.close();
+    }
+  }
+
+  /**
+   * Calls open and close through JNA, because Java hides the number of a file descriptor. It is a
+   * separate class, so that commands that only need streams do not load JNA.
+   */
+  private static final class Descriptors {
+    /** O_PATH and O_CLOEXEC from asm-generic/fcntl.h. Such an opening has no effect on the file. */
+    static final int ONLY_PATH = 010000000 | 02000000;
+
+    static {
+      Native.register(Descriptors.class, "c");
+    }
+
+    static native int open(String path, int flags) throws LastErrorException;
+
+    static native int close(int descriptor);
+  }
+}

@@ -1,0 +1,139 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the certificate for each connection to the API. A client gets the configured certificate,
+ * which may be a public one. It gets the cluster's if it asks for that with {@link
+ * ClusterSocketFactory}, or uses a name that the configured one lacks. Thread-safe.
+ */
+public final class ApiCertificateSelector extends X509ExtendedKeyManager {
+  private final Supplier<TlsCertificate> configured;
+  private final Supplier<TlsCertificate> ofCluster;
+
+  /**
+   * The chosen certificates by alias. Java asks for the key and the chain in two steps, and a
+   * renewal may come between.
+   */
+  private final Map<String, TlsCertificate> chosen = new ConcurrentHashMap<>();
+
+  public ApiCertificateSelector(
+      Supplier<TlsCertificate> configured, Supplier<TlsCertificate> ofCluster) {
+    this.configured = configured;
+    this.ofCluster = ofCluster;
+  }
+
+  /**
+   * Returns a key manager that shows only the cluster's certificate, for a port where all clients
+   * trust the cluster's authority.
+   */
+  public ApiCertificateSelector withoutPublic() {
+    return new ApiCertificateSelector(this::own, this::own);
+  }
+
+  /** A configured certificate of the same authority replaces the cluster's for all clients. */
+  private TlsCertificate own() {
+    TlsCertificate given = configured.get();
+    TlsCertificate own = ofCluster.get();
+    return authorityOf(given).equals(authorityOf(own)) ? given : own;
+  }
+
+  private static Optional<String> authorityOf(TlsCertificate shown) {
+    return ClusterSocketFactory.authorityName(shown.certificate());
+  }
+
+  /**
+   * Sets the ALPN protocols by which a client asks for the cluster's certificate. Call it for each
+   * new engine before its handshake.
+   */
+  public void prepare(SSLEngine engine) {
+    // A fixed list instead of an ALPN selector, because TLS 1.2 would call it only after the choice
+    // of the certificate.
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(
+        Stream.concat(authorityOf(own()).stream(), Stream.of("http/1.1", "http/1.0"))
+            .toArray(String[]::new));
+    engine.setSSLParameters(parameters);
+  }
+
+  @Override
+  public @Nullable String chooseEngineServerAlias(
+      String keyType, Principal[] issuers, SSLEngine engine) {
+    TlsCertificate given = configured.get();
+    boolean asksForCluster =
+        String.valueOf(engine.getHandshakeApplicationProtocol())
+            .startsWith(ClusterSocketFactory.AUTHORITY_PREFIX);
+    TlsCertificate shown = asksForCluster || !mayFit(given, engine) ? own() : given;
+    if (!shown.key().getAlgorithm().equals(keyType)) {
+      return null;
+    }
+    String alias = shown.sha256();
+    chosen.put(alias, shown);
+    return alias;
+  }
+
+  private static boolean mayFit(TlsCertificate given, SSLEngine engine) {
+    var names = ((ExtendedSSLSession) engine.getHandshakeSession()).getRequestedServerNames();
+    try {
+      Set<String> hosts = TlsCertificate.hostsOf(given.certificate());
+      if (!names.isEmpty() && names.get(0) instanceof SNIHostName asked) {
+        String name = asked.getAsciiName();
+        String wildcard = name.replaceFirst("^[^.]+", "*");
+        return hosts.isEmpty()
+            || hosts.stream()
+                .anyMatch(host -> host.equalsIgnoreCase(name) || host.equalsIgnoreCase(wildcard));
+      }
+      // Without SNI, the client has used an IP address or, in Java, a name without a dot.
+      return hosts.stream().anyMatch(host -> host.matches("[0-9.]+|[^.]+"));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public X509Certificate[] getCertificateChain(String alias) {
+    return Objects.requireNonNull(chosen.get(alias)).chain().toArray(X509Certificate[]::new);
+  }
+
+  @Override
+  public PrivateKey getPrivateKey(String alias) {
+    return Objects.requireNonNull(chosen.get(alias)).key();
+  }
+
+  @Override
+  public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+    return null;
+  }
+
+  @Override
+  public @Nullable String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+    return null;
+  }
+
+  @Override
+  public String[] getServerAliases(String keyType, Principal[] issuers) {
+    return new String[0];
+  }
+
+  @Override
+  public String[] getClientAliases(String keyType, Principal[] issuers) {
+    return new String[0];
+  }
+}

@@ -1,0 +1,40 @@
+package io.sealift.security.tls;
+
+import io.sealift.model.ReadableTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Checks when certificates expire, and describes it in messages. */
+public final class CertificateExpiry {
+  /** Users are warned this long before a certificate expires. */
+  public static final Duration WARNING = Duration.ofDays(30);
+
+  public static final String REMEDY =
+      "replace it, or repeat 'sealift server init' at the server, or 'sealift join' with a new"
+          + " token at a site";
+
+  private CertificateExpiry() {}
+
+  public static Instant of(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  /** Returns "expired on DATE" or "expires on DATE". */
+  public static String describe(Instant end, Instant now) {
+    return (end.isAfter(now) ? "expires on " : "expired on ") + ReadableTime.utc(end);
+  }
+
+  /**
+   * Checks the expiry of the certificate in a file.
+   *
+   * @throws IOException if it has expired; the message says how to get a new one
+   */
+  public static void requireValid(Path file, Instant end, Instant now) throws IOException {
+    if (!end.isAfter(now)) {
+      throw new IOException("%s: %s; %s".formatted(file, describe(end, now), REMEDY));
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The log lines about the end and the renewal of certificates. Confined to one thread. */
+public final class CertificateExpiryLog {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CertificateExpiryLog.class);
+
+  private final Map<String, Instant> quietUntil = new HashMap<>();
+
+  /** Warns about a certificate once a day, and when it expires. */
+  public void warn(String name, Instant end, Instant now) {
+    quietUntil.values().removeIf(until -> until.isBefore(now));
+    String reason = name + " " + CertificateExpiry.describe(end, now);
+    if (quietUntil.putIfAbsent(reason, now.plus(Duration.ofDays(1))) == null) {
+      LOGGER.atWarn().addKeyValue("reason", reason).log("certificate must be replaced");
+    }
+  }
+
+  public static void renewed(Path file, Instant end) {
+    LOGGER
+        .atInfo()
+        .addKeyValue("file", file)
+        .addKeyValue("expiresAt", end)
+        .log("certificate renewed");
+  }
+
+  public static void notRenewed(IOException problem) {
+    LOGGER.atWarn().addKeyValue("reason", problem.toString()).log("certificate not renewed");
+  }
+}

@@ -1,0 +1,95 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * Sockets for the API that trust only the given authorities. They name a cluster's authority in the
+ * handshake, so that {@link ApiCertificateSelector} shows the cluster's certificate and no public
+ * one. The name travels as an application protocol (ALPN), which other servers ignore. The server's
+ * name (SNI) stays true, because firewalls and load balancers decide by it. Thread-safe.
+ */
+public final class ClusterSocketFactory extends SSLSocketFactory {
+  /** Begins the name of each cluster's authority. A number follows. */
+  public static final String AUTHORITY_PREFIX = "sealift-ca-";
+
+  private final SSLSocketFactory sockets;
+  private final List<String> protocols = new ArrayList<>(List.of("http/1.1"));
+
+  public ClusterSocketFactory(List<X509Certificate> authorities) throws IOException {
+    sockets = TrustedAuthorities.context(authorities).getSocketFactory();
+    for (X509Certificate authority : authorities) {
+      authorityName(authority).ifPresent(protocols::add);
+    }
+  }
+
+  /**
+   * The name of the certificate's issuer, if that is a cluster's authority. The signature is not
+   * checked.
+   */
+  public static Optional<String> authorityName(X509Certificate certificate) {
+    String issuer = certificate.getIssuerX500Principal().getName();
+    return issuer.startsWith("CN=" + AUTHORITY_PREFIX)
+        ? Optional.of(issuer.substring("CN=".length()))
+        : Optional.empty();
+  }
+
+  private Socket asking(Socket socket) {
+    SSLSocket secure = (SSLSocket) socket;
+    SSLParameters parameters = secure.getSSLParameters();
+    parameters.setApplicationProtocols(protocols.toArray(new String[0]));
+    secure.setSSLParameters(parameters);
+    return secure;
+  }
+
+  @Override
+  public Socket createSocket() throws IOException {
+    return asking(sockets.createSocket());
+  }
+
+  @Override
+  public Socket createSocket(Socket plain, String host, int port, boolean closes)
+      throws IOException {
+    return asking(sockets.createSocket(plain, host, port, closes));
+  }
+
+  @Override
+  public Socket createSocket(String host, int port) throws IOException {
+    return asking(sockets.createSocket(host, port));
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port) throws IOException {
+    return asking(sockets.createSocket(host, port));
+  }
+
+  @Override
+  public Socket createSocket(String host, int port, InetAddress own, int ownPort)
+      throws IOException {
+    return asking(sockets.createSocket(host, port, own, ownPort));
+  }
+
+  @Override
+  public Socket createSocket(InetAddress host, int port, InetAddress own, int ownPort)
+      throws IOException {
+    return asking(sockets.createSocket(host, port, own, ownPort));
+  }
+
+  @Override
+  public String[] getDefaultCipherSuites() {
+    return sockets.getDefaultCipherSuites();
+  }
+
+  @Override
+  public String[] getSupportedCipherSuites() {
+    return sockets.getSupportedCipherSuites();
+  }
+}

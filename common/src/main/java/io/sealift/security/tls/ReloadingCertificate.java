@@ -1,0 +1,58 @@
+package io.sealift.security.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Optional;
+
+/** A process's certificate in a PEM file, which may be replaced at any time. Thread-safe. */
+public final class ReloadingCertificate {
+  private final Path file;
+  private volatile X509Certificate last;
+
+  private ReloadingCertificate(Path file, X509Certificate first) {
+    this.file = file;
+    this.last = first;
+  }
+
+  /**
+   * Reads the file for the first time.
+   *
+   * @throws IOException if it has no certificate, or an expired one
+   */
+  public static ReloadingCertificate open(Path file, Instant now) throws IOException {
+    X509Certificate first = Pem.certificates(file).get(0);
+    CertificateExpiry.requireValid(file, CertificateExpiry.of(first), now);
+    return new ReloadingCertificate(file, first);
+  }
+
+  /**
+   * Reads the certificate, if a file is configured.
+   *
+   * @throws IOException if the file has no certificate, or an expired one
+   */
+  public static Optional<ReloadingCertificate> open(Optional<Path> file, Instant now)
+      throws IOException {
+    return file.isPresent() ? Optional.of(open(file.get(), now)) : Optional.empty();
+  }
+
+  public Path file() {
+    return file;
+  }
+
+  /** Reads the file again. While it cannot be read, the process uses the last certificate. */
+  public X509Certificate current() {
+    try {
+      X509Certificate found = Pem.certificates(file).get(0);
+      last = found;
+      return found;
+    } catch (IOException e) {
+      return last;
+    }
+  }
+
+  public Instant expiresAt() {
+    return CertificateExpiry.of(current());
+  }
+}

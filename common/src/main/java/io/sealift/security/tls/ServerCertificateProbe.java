@@ -1,0 +1,44 @@
+package io.sealift.security.tls;
+
+import io.sealift.net.dial.DialedConnection;
+import io.sealift.net.dial.Dialer;
+import io.sealift.protocol.message.Endpoint;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Reads the certificate that a server presents, even if it has expired or is not trusted. Sends no
+ * data to the server, and trusts nothing else from it.
+ */
+public final class ServerCertificateProbe {
+  private ServerCertificateProbe() {}
+
+  /**
+   * Does a TLS handshake and returns the server's certificate.
+   *
+   * @param own presented if the server asks for a certificate
+   * @param timeout timeout for the connection and for each answer
+   * @throws IOException if the server does not answer, or does not use TLS
+   */
+  public static X509Certificate of(Endpoint server, Optional<TlsCertificate> own, Duration timeout)
+      throws IOException {
+    try (DialedConnection dialed =
+        Dialer.of(server).openTls(trustingAll(own).getSocketFactory(), timeout, timeout)) {
+      X509Certificate shown = dialed.certificate();
+      // Closes TLS cleanly, so that the server logs no failure.
+      dialed.socket().close();
+      return shown;
+    }
+  }
+
+  /** Returns a context that accepts every certificate. Its user must send no secret. */
+  public static SSLContext trustingAll(Optional<TlsCertificate> own) {
+    KeyManager[] keys =
+        own.map(shown -> shown.keyManagers().getKeyManagers()).orElse(new KeyManager[0]);
+    return TrustedAuthorities.context("TLS", keys, new LeafCertificateTrust(any -> {}));
+  }
+}

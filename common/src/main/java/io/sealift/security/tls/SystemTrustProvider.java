@@ -1,0 +1,80 @@
+package io.sealift.security.tls;
+
+import java.security.GeneralSecurityException;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.Provider;
+import java.security.Security;
+import javax.net.ssl.ManagerFactoryParameters;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManagerFactorySpi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives {@link SystemTrustStore} to libraries that ask Java for its default authorities, as Kafka's
+ * clients and the AWS SDK do. A library that names its authorities trusts only those.
+ */
+public final class SystemTrustProvider extends Provider {
+  private static final long serialVersionUID = 1;
+  private static final String ALGORITHM = "PKIX";
+
+  private SystemTrustProvider() {
+    super("Sealift", "1", "The authorities of this machine");
+    putService(
+        new Service(this, "TrustManagerFactory", ALGORITHM, Factory.class.getName(), null, null) {
+          @Override
+          public Object newInstance(@Nullable Object parameter) {
+            return new Factory();
+          }
+        });
+  }
+
+  /**
+   * Makes the system's trust store the default of the whole process. Idempotent, but too slow for
+   * the start of each command.
+   */
+  public static synchronized void install() {
+    if (Security.insertProviderAt(new SystemTrustProvider(), 1) > 0) {
+      SSLContext.setDefault(SystemTrustStore.ofProcess().context());
+    }
+  }
+
+  private static final class Factory extends TrustManagerFactorySpi {
+    private TrustManager[] trust = {};
+
+    @Override
+    protected void engineInit(@Nullable KeyStore named) throws KeyStoreException {
+      if (named == null) {
+        trust = new TrustManager[] {SystemTrustStore.ofProcess().checks()};
+      } else {
+        TrustManagerFactory factory = ofJava();
+        factory.init(named);
+        trust = factory.getTrustManagers();
+      }
+    }
+
+    @Override
+    protected void engineInit(ManagerFactoryParameters named)
+        throws InvalidAlgorithmParameterException {
+      TrustManagerFactory factory = ofJava();
+      factory.init(named);
+      trust = factory.getTrustManagers();
+    }
+
+    @Override
+    protected TrustManager[] engineGetTrustManagers() {
+      return trust.clone();
+    }
+
+    private static TrustManagerFactory ofJava() {
+      try {
+        return TrustManagerFactory.getInstance(ALGORITHM, "SunJSSE");
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("this JDK has no TLS", e);
+      }
+    }
+  }
+}

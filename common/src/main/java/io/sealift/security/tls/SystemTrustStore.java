@@ -1,0 +1,174 @@
+package io.sealift.security.tls;
+
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.privilege.SymlinkSafeFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The authorities of this machine, as OpenSSL and curl find them: one file, and the files with
+ * hashed names in a directory. They are trusted for all servers outside the cluster, and never for
+ * the cluster's own. Java's {@code cacerts} is never used. Each new TLS session reads the files
+ * again, so a running service notices a change.
+ *
+ * @param root the root of the file system, for the distributions' paths
+ */
+public record SystemTrustStore(Map<String, String> environment, Path root) {
+  private static final String FILE = "SSL_CERT_FILE";
+  private static final String DIRECTORY = "SSL_CERT_DIR";
+
+  /**
+   * The CA bundles of the Linux distributions. Only the first that exists is used, because another
+   * one may be a forgotten copy.
+   */
+  private static final List<String> BUNDLES =
+      List.of(
+          "etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", // RHEL, Fedora
+          "etc/ssl/ca-bundle.pem", // SUSE
+          "etc/ssl/certs/ca-certificates.crt", // Debian, Ubuntu, Alpine, Arch
+          "etc/pki/tls/certs/ca-bundle.crt",
+          "etc/ssl/cert.pem");
+
+  private static final String BEGIN = "-----BEGIN CERTIFICATE-----";
+  private static final int MAX_FILE_BYTES = 16 << 20;
+
+  public static SystemTrustStore of(Map<String, String> environment) {
+    return new SystemTrustStore(environment, Path.of("/"));
+  }
+
+  public static SystemTrustStore ofProcess() {
+    return of(System.getenv());
+  }
+
+  /** Returns a TLS context for clients. Reads nothing yet. */
+  public SSLContext context() {
+    SSLContext context = TrustedAuthorities.context(checks());
+    // A resumed session checks no certificate, so a removed authority would count for another day.
+    context.getClientSessionContext().setSessionTimeout(60);
+    return context;
+  }
+
+  ReloadingTrustStore checks() {
+    return new ReloadingTrustStore(this::issuersOf, this::allFor);
+  }
+
+  private List<X509Certificate> allFor(List<X509Certificate> chain) throws IOException {
+    try {
+      return authorities();
+    } catch (IOException e) {
+      if (ClusterSocketFactory.authorityName(chain.get(0)).isPresent()) {
+        // Installing ca-certificates would not help with a cluster's own authority, so let the
+        // client report an untrusted certificate.
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Reads all authorities.
+   *
+   * @throws IOException if there are none, or a variable names a missing file
+   */
+  public List<X509Certificate> authorities() throws IOException {
+    List<X509Certificate> all = inBundle(any -> true);
+    String directories = variable(DIRECTORY).orElse(root.resolve("etc/ssl/certs").toString());
+    for (String name : directories.split(":", -1)) {
+      Path directory = Path.of(name);
+      if (!name.isEmpty() && Files.isDirectory(directory) && Files.isReadable(directory)) {
+        for (Path file : Directories.list(directory)) {
+          if (String.valueOf(file.getFileName()).matches("[0-9a-f]{8}\\.[0-9]+") && isFile(file)) {
+            all.addAll(read(file, any -> true));
+          }
+        }
+      }
+    }
+    if (all.isEmpty()) {
+      throw new IOException(
+          "this machine trusts no authority; install the package ca-certificates, or name a PEM"
+              + " file in "
+              + FILE);
+    }
+    return all.stream().distinct().toList();
+  }
+
+  /**
+   * The fast path: parses only the authorities that the chain names as issuers, because parsing all
+   * would slow down short commands.
+   */
+  private List<X509Certificate> issuersOf(List<X509Certificate> chain) throws IOException {
+    List<String> names =
+        chain.stream().map(each -> text(each.getIssuerX500Principal().getEncoded())).toList();
+    return inBundle(encoded -> names.stream().anyMatch(encoded::contains));
+  }
+
+  private List<X509Certificate> inBundle(Predicate<String> wanted) throws IOException {
+    Optional<Path> named = variable(FILE).map(Path::of);
+    if (named.isPresent() && !isFile(named.get())) {
+      throw new IOException(
+          "%s: %s: %s".formatted(FILE, named.get(), Directories.whyNoFile(named.get())));
+    }
+    Optional<Path> bundle =
+        named.or(
+            () -> BUNDLES.stream().map(root::resolve).filter(SystemTrustStore::isFile).findFirst());
+    return bundle.isPresent() ? read(bundle.get(), wanted) : new ArrayList<>();
+  }
+
+  private Optional<String> variable(String name) {
+    return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+  }
+
+  private static boolean isFile(Path file) {
+    return Files.isRegularFile(file) && Files.isReadable(file);
+  }
+
+  private static List<X509Certificate> read(Path file, Predicate<String> wanted)
+      throws IOException {
+    String pem;
+    try (InputStream content = SymlinkSafeFile.newInputStream(file)) {
+      pem = text(content.readNBytes(MAX_FILE_BYTES));
+    }
+    List<X509Certificate> found = new ArrayList<>();
+    for (int at = pem.indexOf(BEGIN); at >= 0; at = pem.indexOf(BEGIN, at)) {
+      at += BEGIN.length();
+      try {
+        byte[] encoded =
+            Base64.getMimeDecoder().decode(pem.substring(at, Math.max(at, pem.indexOf('-', at))));
+        if (wanted.test(text(encoded))) {
+          found.add(
+              (X509Certificate)
+                  CertificateFactory.getInstance("X.509")
+                      .generateCertificate(new ByteArrayInputStream(encoded)));
+        }
+      } catch (CertificateException | IllegalArgumentException e) {
+        // Skip a certificate that Java, which is stricter than OpenSSL, cannot parse. The others
+        // stay usable.
+      }
+    }
+    return found;
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Omits the environment, which may contain secrets. */
+  @Override
+  public String toString() {
+    return "SystemTrustStore";
+  }
+}

@@ -1,0 +1,120 @@
+package io.sealift.coordinator;
+
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.JournalHighWaterMark;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Region;
+import io.sealift.model.Generation;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Refuses to start a coordinator if its files or settings do not fit the journal. */
+record StartupChecks(
+    CoordinatorSettings settings,
+    ClusterView view,
+    JournalHighWaterMark mark,
+    SecretSealer sealer) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StartupChecks.class);
+  private static final Duration ACCOUNT_TIMEOUT = Duration.ofMinutes(1);
+  private static final long ENGINE_CHECK_MILLIS = 100;
+
+  void run() throws IOException {
+    view.incomplete()
+        .ifPresent(
+            why -> LOGGER.atError().addKeyValue("reason", why).log("coordinator needs an upgrade"));
+    try {
+      check();
+    } catch (IOException e) {
+      // If records need a newer release, report that cause, so that they do not look lost.
+      throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
+    }
+  }
+
+  private void check() throws IOException {
+    requireWholeJournal();
+    requireOwnCluster();
+    Optional<String> unknown =
+        settings.unknownRegion(region -> view.read(state -> Region.of(state, region).isPresent()));
+    if (unknown.isPresent()) {
+      throw new IOException(unknown.get());
+    }
+  }
+
+  /**
+   * Waits until the administrator's account exists. In a new cluster, the owner of the engine
+   * creates it. Until then, the API would refuse the administrator's signature.
+   */
+  void awaitAccounts(CountDownLatch accounts, JobEngine engine, Set<RegionId> regions)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + ACCOUNT_TIMEOUT.toNanos();
+    while (!accounts.await(ENGINE_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (engine.failure().isPresent() || System.nanoTime() - deadline > 0) {
+        LOGGER.atWarn().log("serving a cluster without accounts: the engine has no owner");
+        return;
+      }
+    }
+    // Waits only for a limited time, because a region that is new in the settings is added by the
+    // next owner, and this coordinator may stay a standby.
+    var retries =
+        new RetryLoop(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
+    while (!view.regions().containsAll(regions) && !retries.isOver()) {
+      retries.pause();
+    }
+    // If the journal has lost records, wait until the engine has suspended the access keys. A lost
+    // record may have disabled one.
+    var claim = new RetryLoop(Backoff.NEARBY, ACCOUNT_TIMEOUT);
+    while (lacksMarkedPosition() && engine.failure().isEmpty() && !claim.isOver()) {
+      claim.pause();
+    }
+  }
+
+  private boolean lacksMarkedPosition() {
+    JournalPosition marked = mark.position();
+    return view.read(JournalRevision::history).lacks(marked);
+  }
+
+  /**
+   * Refuses to start if the journal has lost records, because the rest would look like the whole
+   * state.
+   */
+  private void requireWholeJournal() throws IOException {
+    Optional<EngineClaim> claim =
+        view.read(state -> state.find(EngineClaim.class, EngineClaim.KEY));
+    Optional<String> problem =
+        mark.problem(claim.map(EngineClaim::generation).orElse(Generation.NONE));
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
+    }
+  }
+
+  /**
+   * Refuses to join a cluster if none of its secrets can be decrypted. As the owner, this
+   * coordinator could not authenticate anyone.
+   */
+  private void requireOwnCluster() throws IOException {
+    if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {
+      throw new IOException(
+          ("coordinator.data-directory: %s cannot decrypt the secrets of the cluster at Kafka %s;"
+                  + " copy the file from a coordinator of that cluster, or run sealift restore"
+                  + " BACKUPS")
+              .formatted(
+                  new CoordinatorFiles(settings.dataDirectory()).secrets(),
+                  settings.kafka().bootstrapServers()));
+    }
+  }
+}

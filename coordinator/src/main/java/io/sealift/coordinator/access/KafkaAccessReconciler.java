@@ -1,0 +1,301 @@
+package io.sealift.coordinator.access;
+
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.TopicMismatchException;
+import io.sealift.net.kafka.TopicProvisioner;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes topics and ACLs on request, and also reconciles them with the journal periodically. So a
+ * region or a producer loses its access even if the coordinator of the request has died. All
+ * changes run on one thread.
+ */
+public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaAccessReconciler.class);
+  private static final Duration CHECK = Duration.ofSeconds(2);
+
+  /** After this time, all coordinators have stopped reading a removed region's topics. */
+  private static final Duration UNREAD = Duration.ofSeconds(4);
+
+  private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static final String NO_ADMIN =
+      "the coordinator may not change Kafka's access rules; put the certificate \"admin\" into its"
+          + " authority.directory";
+
+  private final Clock clock;
+  private final KafkaSettings own;
+  private final Optional<ClusterProvisioner> admin;
+  private final Optional<ProducerAclReconciler> producers;
+  private final short replicas;
+  private final ClusterView view;
+  private final RemovedRegions removals;
+  private final BackgroundScheduler thread = new BackgroundScheduler("kafka-access");
+  private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
+
+  /**
+   * The access that the journal asks for.
+   *
+   * @param users the Kafka users of the regions that are neither removed nor suspended
+   */
+  private record DesiredAccess(List<Region> regions, Map<RegionId, String> users) {}
+
+  private interface AdminCall<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  public KafkaAccessReconciler(
+      KafkaSettings own,
+      Optional<KafkaSettings> admin,
+      short replicas,
+      ClusterView view,
+      RemovedRegions removals,
+      Clock clock) {
+    this.clock = clock;
+    this.own = own;
+    this.admin = admin.map(ClusterProvisioner::new);
+    this.producers = this.admin.map(rights -> new ProducerAclReconciler(rights, replicas));
+    this.replicas = replicas;
+    this.view = view;
+    this.removals = removals;
+  }
+
+  /**
+   * Creates or checks the shared topics and those of these regions and of all producers, with the
+   * coordinator's own rules.
+   */
+  public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
+    provision(regions, Map.of());
+    Set<AccountId> accounts = view.read(state -> Set.copyOf(state.accessKeys().withProducers()));
+    if (producers.isPresent()) {
+      producers.get().createTopics(accounts);
+    } else if (!accounts.isEmpty()) {
+      LOGGER
+          .atError()
+          .addKeyValue("reason", NO_ADMIN)
+          .log("the producers of accounts get no events");
+    }
+  }
+
+  /** Whether the accounts' topics exist, and a disabled key loses its access to them. */
+  public boolean servesProducers() {
+    return producers.isPresent();
+  }
+
+  @Override
+  public CompletionStage<Void> createTopic(AccountId account) {
+    ProducerAclReconciler access =
+        producers.orElseThrow(() -> RefusedException.conflict("kafka", NO_ADMIN));
+    return later(
+            () -> {
+              access.createTopics(Set.of(account));
+              return account;
+            })
+        .thenAccept(created -> {});
+  }
+
+  private void provision(Collection<RegionId> regions, Map<RegionId, String> users)
+      throws IOException, InterruptedException {
+    if (admin.isPresent()) {
+      admin.get().provision(regions, users, replicas);
+    } else {
+      try {
+        new TopicProvisioner(own.admin()).provision(regions, replicas);
+      } catch (UnsupportedVersionException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Gives the regions their access now, and follows the journal from then on. */
+  public void start() throws InterruptedException {
+    follow();
+    thread.repeat(CHECK, CHECK, this::follow);
+  }
+
+  private void follow() throws InterruptedException {
+    try {
+      apply();
+    } catch (IOException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access rules not updated");
+    }
+  }
+
+  private void apply() throws IOException, InterruptedException {
+    try {
+      applyToRegions();
+    } finally {
+      // A region's faulty topic must not keep a disabled key working.
+      if (producers.isPresent()) {
+        producers.get().follow(view, clock.instant());
+      }
+    }
+  }
+
+  private void applyToRegions() throws IOException, InterruptedException {
+    // Change nothing while the view is incomplete, or a missing region would lose its access.
+    DesiredAccess wanted =
+        view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
+    if (wanted.equals(applied)) {
+      return;
+    }
+    for (Region region : wanted.regions()) {
+      if (region.isRemoved()) {
+        removals.add(region);
+      }
+    }
+    for (Region before : applied.regions()) {
+      // Record a replaced Kafka user as removed, so that a restore does not readmit it.
+      if (wanted.regions().stream().noneMatch(now -> now.principal().equals(before.principal()))) {
+        removals.add(before);
+      }
+    }
+    if (admin.isPresent()) {
+      // After a restore, Kafka may have users that the journal has never seen.
+      Set<String> revoked = new HashSet<>(admin.get().agents());
+      wanted.regions().forEach(region -> revoked.remove(region.principal()));
+      removals.read().forEach(region -> revoked.add(region.principal()));
+      admin.get().revoke(revoked::contains);
+      Map<RegionId, String> users = new TreeMap<>(wanted.users());
+      users.values().removeAll(revoked);
+      provision(users.keySet(), users);
+    }
+    applied = wanted;
+  }
+
+  private static DesiredAccess wanted(ClusterState state) {
+    List<Region> regions = List.copyOf(state.all(Region.class, Region.KIND));
+    return new DesiredAccess(
+        regions,
+        regions.stream()
+            .filter(
+                region ->
+                    !region.isRemoved()
+                        && !SuspendedRight.SuspendedRegion.isSet(state, region.region()))
+            .collect(Collectors.toMap(Region::region, Region::principal)));
+  }
+
+  /**
+   * Uses the time in seconds, because a restore would set a counter back, and old certificates
+   * would work again. Without admin rights it is constant: the operator who creates the access
+   * rules must know the name beforehand.
+   */
+  @Override
+  public int lowestGeneration() {
+    return admin.isPresent()
+        ? Math.toIntExact(Duration.between(EPOCH, clock.instant()).toSeconds())
+        : 1;
+  }
+
+  @Override
+  public CompletionStage<Void> create(Region region) {
+    return later(
+            () -> {
+              if (!view.regions().contains(region.region())) {
+                createNow(region);
+              }
+              return region;
+            })
+        .thenAccept(created -> {});
+  }
+
+  private void createNow(Region region) throws IOException, InterruptedException {
+    List<RegionId> one = List.of(region.region());
+    if (admin.isPresent() && region.generation() > 1) {
+      // Old topics may be left over from a removal that was interrupted.
+      admin.get().deleteTopics(one);
+    }
+    try {
+      provision(one, Map.of(region.region(), region.principal()));
+    } catch (AuthorizationException e) {
+      throw RefusedException.conflict(
+          "region",
+          "the coordinator may not create topics; first run: %s --regions %s --replication-factor %d%s"
+              .formatted(
+                  initKafka(),
+                  region.region(),
+                  replicas,
+                  region.generation() > 1 ? " --user " + region.principal() : ""));
+    }
+  }
+
+  private String initKafka() {
+    return "sealift init kafka --bootstrap-servers %s --admin-config FILE"
+        .formatted(own.bootstrapServers());
+  }
+
+  @Override
+  public CompletionStage<Void> updateAccess() {
+    return later(
+            () -> {
+              apply();
+              return applied;
+            })
+        .thenAccept(done -> {});
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> delete(Region region) {
+    return later(
+        () -> {
+          apply();
+          if (admin.isEmpty()) {
+            return own.hasTls()
+                ? Optional.of("%s --remove %s".formatted(initKafka(), region.region()))
+                : Optional.empty();
+          }
+          Thread.sleep(UNREAD.toMillis());
+          if (!view.regions().contains(region.region())) {
+            admin.get().deleteTopics(List.of(region.region()));
+          }
+          return Optional.empty();
+        });
+  }
+
+  private <T> CompletionStage<T> later(AdminCall<T> change) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return change.run();
+          } catch (IOException | KafkaException | TopicMismatchException e) {
+            throw RefusedException.unavailable("kafka", String.valueOf(e.getMessage()));
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RefusedException.unavailable("coordinator", "is stopping");
+          }
+        },
+        work -> thread.once(work::run));
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,71 @@
+package io.sealift.coordinator.access;
+
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.net.kafka.AccountProducers;
+import io.sealift.net.kafka.ClusterProvisioner;
+import io.sealift.net.kafka.Principals;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reconciles the producers' ACLs with their access keys. Kafka checks the rules at each request, so
+ * a certificate needs no revocation list. Used by one thread at a time.
+ */
+final class ProducerAclReconciler {
+  /**
+   * How often topics and ACLs are provisioned even without a change, because a deleted topic stops
+   * the engine until it exists again.
+   */
+  private static final Duration RECHECK = Duration.ofSeconds(30);
+
+  private final ClusterProvisioner admin;
+  private final short replicas;
+  private Optional<AccountProducers> applied = Optional.empty();
+  private Instant appliedAt = Instant.EPOCH;
+
+  ProducerAclReconciler(ClusterProvisioner admin, short replicas) {
+    this.admin = admin;
+    this.replicas = replicas;
+  }
+
+  void createTopics(Set<AccountId> accounts) throws IOException, InterruptedException {
+    admin.provision(new AccountProducers(accounts, Map.of()), replicas);
+  }
+
+  void follow(ClusterView view, Instant now) throws IOException, InterruptedException {
+    AccountProducers wanted = view.read(state -> wanted(state, now));
+    boolean isDue =
+        !wanted.accounts().isEmpty()
+            && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
+    if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
+      applied = Optional.empty();
+      // Also revokes the users of access keys that a restore or a rebuild has dropped.
+      admin.revoke(wanted::excludes);
+      admin.provision(wanted, replicas);
+      applied = Optional.of(wanted);
+      appliedAt = now;
+    }
+  }
+
+  /**
+   * Returns the producers with an enabled, unexpired key. An unconfirmed restore needs no special
+   * case, because it disables all keys.
+   */
+  static AccountProducers wanted(ClusterState state, Instant now) {
+    Map<String, AccountId> users = new HashMap<>();
+    for (AccountId account : state.accessKeys().withProducers()) {
+      state.account(account).orElseThrow().accessKeys().stream()
+          .filter(key -> key.produces() && key.enabled())
+          .filter(key -> now.isBefore(key.expiresAt().orElse(Instant.MAX)))
+          .forEach(key -> users.put(Principals.producer(key.id()), account));
+    }
+    return new AccountProducers(state.accessKeys().withProducers(), users);
+  }
+}

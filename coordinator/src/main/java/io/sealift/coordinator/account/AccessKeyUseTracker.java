@@ -1,0 +1,80 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.AccessKeyUse;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.runtime.telemetry.Traces;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Collects when access keys were used at this coordinator or at a site, and passes that on to the
+ * journal. Safe for use by many threads.
+ */
+public final class AccessKeyUseTracker {
+  /** How often {@link #flush} should be called. A crash loses the uses of this time. */
+  public static final Duration INTERVAL = Duration.ofSeconds(30);
+
+  private static final int KEYS_AT_ONCE = 1_000;
+
+  private final Map<String, Instant> unrecorded = new ConcurrentHashMap<>();
+
+  void used(Identity caller, Instant now) {
+    unrecorded.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
+  }
+
+  /** Takes every message of an agent, and notes the keys that hosts have used at its site. */
+  public void onAgentMessage(ClusterView view, AgentMessage message, Instant at) {
+    if (message instanceof AgentMessage.ViewApplied report) {
+      report.usedAccessKeys().stream()
+          .filter(id -> view.read(state -> worksIn(state, id, report.region())))
+          .forEach(id -> unrecorded.put(id, at.truncatedTo(ChronoUnit.SECONDS)));
+    }
+  }
+
+  private static boolean worksIn(ClusterState state, String accessKeyId, RegionId region) {
+    return state.accessKeys().ownerOf(accessKeyId).flatMap(state::account).stream()
+        .flatMap(account -> account.accessKeys().stream())
+        .anyMatch(key -> key.id().equals(accessKeyId) && key.readsIn(region));
+  }
+
+  /** Returns the last use of a key, within {@link AccessKeyUse#PRECISION}. */
+  public Optional<Instant> of(ClusterState state, String accessKeyId) {
+    return Optional.ofNullable(unrecorded.get(accessKeyId))
+        .filter(at -> state.accessKeys().isNewUse(accessKeyId, at))
+        .or(() -> AccessKeyUse.last(state, accessKeyId));
+  }
+
+  /**
+   * Sends the uses that the journal lacks, if there are any. If that fails, the next call sends
+   * them again.
+   */
+  public void flush(ClusterView view, CommandSender sender) {
+    view.visit(
+        state ->
+            unrecorded
+                .entrySet()
+                .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
+    Map<String, Instant> news =
+        unrecorded.entrySet().stream()
+            .limit(KEYS_AT_ONCE)
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    if (!news.isEmpty()) {
+      var unused =
+          sender.send(
+              Account.FIRST_ADMINISTRATOR,
+              new Traces().begin(),
+              new AccountCommand.RecordKeyUses(news));
+    }
+  }
+}

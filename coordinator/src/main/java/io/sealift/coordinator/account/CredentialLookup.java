@@ -1,0 +1,115 @@
+package io.sealift.coordinator.account;
+
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds access keys and their secrets. For an unknown key, it does the same work with a dummy
+ * secret. So the response time does not reveal which keys exist.
+ */
+final class CredentialLookup {
+  private static final Logger LOGGER = LoggerFactory.getLogger(CredentialLookup.class);
+  private static final String NOBODY = "nobody";
+
+  enum Status {
+    ENABLED,
+    DISABLED,
+    SUSPENDED,
+    UNKNOWN
+  }
+
+  /** A key as the journal stores it. The identity is empty if the key is disabled or unknown. */
+  record SealedCredential(
+      Optional<Identity> identity, Status status, String accessKeyId, String sealedSecret) {}
+
+  /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
+  record Credential(Optional<Identity> identity, Status status, String secret) {
+    /**
+     * Returns the owner if the key is enabled and the signature matches. All other cases get the
+     * same message, so that nobody can probe for keys. Only a caller who knows the secret of a
+     * suspended key learns of the suspension.
+     */
+    Identity require(boolean matches, String field) {
+      if (status == Status.UNKNOWN) {
+        throw new RefusedException(RefusalReason.UNKNOWN_ACCESS_KEY, field);
+      }
+      if (!matches) {
+        throw new RefusedException(RefusalReason.WRONG_SIGNATURE, field);
+      }
+      return identity.orElseThrow(
+          () ->
+              status == Status.SUSPENDED
+                  ? new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, field)
+                      .remedy(
+                          "an administrator must log in with the coordinator's new"
+                              + " administrator.env, and run",
+                          "confirm-restore")
+                  : new RefusedException(RefusalReason.DISABLED_ACCESS_KEY, field));
+    }
+  }
+
+  private final SecretSealer sealer;
+  private final SealedCredential nobody;
+
+  CredentialLookup(SecretSealer sealer) {
+    this.sealer = sealer;
+    this.nobody =
+        new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
+  }
+
+  /** Looks up the key. Fast enough to run under the view's lock. */
+  SealedCredential find(ClusterState state, String accessKeyId) {
+    return state
+        .accessKeys()
+        .ownerOf(accessKeyId)
+        .flatMap(state::account)
+        .flatMap(account -> stored(state, account, accessKeyId))
+        .orElse(nobody);
+  }
+
+  private static Optional<SealedCredential> stored(
+      ClusterState state, Account account, String accessKeyId) {
+    return account.accessKeys().stream()
+        .filter(key -> key.id().equals(accessKeyId))
+        .map(key -> stored(state, account, key))
+        .findFirst();
+  }
+
+  private static SealedCredential stored(ClusterState state, Account account, StoredAccessKey key) {
+    if (key.enabled()) {
+      return new SealedCredential(
+          Optional.of(Identity.of(account, key)), Status.ENABLED, key.id(), key.sealedSecret());
+    }
+    boolean isSuspended = state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
+    return new SealedCredential(
+        Optional.empty(),
+        isSuspended ? Status.SUSPENDED : Status.DISABLED,
+        key.id(),
+        key.sealedSecret());
+  }
+
+  Credential open(SealedCredential stored) {
+    Optional<String> secret = sealer.unseal(stored.accessKeyId(), stored.sealedSecret());
+    if (secret.isEmpty()) {
+      LOGGER
+          .atError()
+          .addKeyValue("accessKeyId", stored.accessKeyId())
+          .log("access key was sealed under another key file");
+      return new Credential(Optional.empty(), Status.UNKNOWN, NOBODY);
+    }
+    return new Credential(stored.identity(), stored.status(), secret.get());
+  }
+
+  /** Looks up the key under the view's lock, and unseals its secret afterwards. */
+  Credential read(ClusterView view, String accessKeyId) {
+    return open(view.read(state -> find(state, accessKeyId)));
+  }
+}

@@ -1,0 +1,109 @@
+package io.sealift.coordinator.alibaba.kms;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.coordinator.alibaba.rpc.ProductActions;
+import io.sealift.coordinator.alibaba.rpc.ResourceTagActions;
+import io.sealift.coordinator.alibaba.rpc.ResponseFields;
+import io.sealift.coordinator.alibaba.rpc.RpcCall;
+import io.sealift.coordinator.alibaba.rpc.RpcException;
+import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.coordinator.command.CatalogCommand.ChangeTags;
+import io.sealift.coordinator.command.CatalogCommand.ResourceType;
+import io.sealift.coordinator.command.CatalogCommand.TagRemoval;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.state.KeyProfile;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.StrictJson;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Lists and changes the tags of keys. */
+record KeyTagActions(KmsServices services) {
+  private static final int MAX_TAGS = 20;
+
+  void addTo(ProductActions actions) {
+    actions
+        .change("TagResource", call -> change(call, parse(call.parameters(), "Tags"), List.of()))
+        .required("KeyId", "Tags")
+        .unsupported("CertificateId", "SecretName");
+    actions
+        .change("UntagResource", call -> change(call, Map.of(), tagKeys(call.parameters())))
+        .required("KeyId", "TagKeys")
+        .unsupported("CertificateId", "SecretName");
+    actions.read("ListResourceTags", this::list).required("KeyId");
+    new ResourceTagActions(
+            "key",
+            ResourceType.KEY,
+            this::tags,
+            tags -> new ResponseFields().list("TagResources", "TagResource", tags))
+        .addTo(actions);
+  }
+
+  private Map<String, String> tags(RpcCall call, String id) {
+    KeyDescription key = services.key(call, id);
+    return services.read(state -> KeyProfile.of(state, key.keyId()).tags());
+  }
+
+  private static List<String> tagKeys(RpcParameters given) {
+    List<String> keys = given.jsonList("TagKeys", RpcException.invalid("TagKeys"));
+    if (keys.size() > MAX_TAGS) {
+      throw RpcException.invalid("TagKeys");
+    }
+    return keys;
+  }
+
+  static Map<String, String> parse(RpcParameters given, String name) {
+    Optional<String> text = given.text(name);
+    Map<String, String> tags = new LinkedHashMap<>();
+    if (text.isEmpty()) {
+      return tags;
+    }
+    JsonNode list;
+    try {
+      list = StrictJson.mapper().readTree(text.get());
+    } catch (JsonProcessingException e) {
+      throw RpcException.invalid(name);
+    }
+    if (!list.isArray() || list.size() > MAX_TAGS) {
+      throw RpcException.invalid(name);
+    }
+    for (JsonNode tag : list) {
+      if (!tag.path("TagKey").isTextual()
+          || !tag.path("TagValue").isTextual()
+          || tag.size() != 2
+          || tags.put(tag.path("TagKey").textValue(), tag.path("TagValue").textValue()) != null) {
+        throw RpcException.invalid(name);
+      }
+    }
+    // Checked now, because the tags are set only after the key was created.
+    FieldRules.newTags("Tags", tags);
+    return tags;
+  }
+
+  private CompletionStage<ResponseFields> change(
+      RpcCall call, Map<String, String> tags, List<String> removed) {
+    KeyDescription key = services.key(call);
+    return call.send(
+        new ChangeTags(
+            ResourceType.KEY,
+            Optional.empty(),
+            List.of(key.keyId().value()),
+            tags,
+            TagRemoval.NAMED,
+            removed));
+  }
+
+  private ResponseFields list(RpcCall call) {
+    String id = call.required("KeyId");
+    return new ResponseFields()
+        .list(
+            "Tags",
+            "Tag",
+            ResponseFields.pairs(tags(call, id), "TagKey", "TagValue")
+                .map(new ResponseFields().put("KeyId", id)::plus));
+  }
+}

@@ -1,0 +1,142 @@
+package io.sealift.coordinator.alibaba.ros;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.sealift.coordinator.alibaba.rpc.RpcException;
+import io.sealift.coordinator.alibaba.rpc.RpcParameters;
+import io.sealift.protocol.message.StrictJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks the body of a template, in JSON or YAML. Sealift does not execute it: the parameters of
+ * {@link CopyImagesTemplate} decide everything. So a body may leave things out, but must not ask
+ * for anything else. Thread-safe.
+ */
+final class TemplateValidator {
+  /**
+   * Limits a template's size, because the journal keeps each body, and every coordinator has it in
+   * memory.
+   */
+  static final int MAX_BYTES = 32_768;
+
+  /** The minimal template body, returned for a stack that named its template by id. */
+  static final String SHORTEST =
+      """
+      {"ROSTemplateFormatVersion":"2015-09-01","Resources":{"CopyImage":{"Type":"%s"}}}\
+      """
+          .formatted(StackFields.RESOURCE_TYPE);
+
+  private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
+
+  /** Uses the same limits as JSON, because deep nesting takes much processor time. */
+  private static final ObjectMapper YAML =
+      YAMLMapper.builder(
+              YAMLFactory.builder()
+                  .streamReadConstraints(StrictJson.mapper().getFactory().streamReadConstraints())
+                  .build())
+          .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  private TemplateValidator() {}
+
+  /** Throws an {@link RpcException} that names the first part that would have no effect. */
+  static void check(String body) {
+    if (body.getBytes(UTF_8).length > MAX_BYTES) {
+      throw invalid("must have at most %d bytes".formatted(MAX_BYTES));
+    }
+    JsonNode template = parse(body);
+    JsonNode resources = template.path("Resources");
+    if (!resources.isObject()
+        || resources.size() != 1
+        || !resources.elements().next().path("Type").asText().equals(StackFields.RESOURCE_TYPE)) {
+      throw invalid("must have one resource, of the type " + StackFields.RESOURCE_TYPE);
+    }
+    requireOnly(
+        template,
+        "ROSTemplateFormatVersion",
+        "Description",
+        "Metadata",
+        "Parameters",
+        "Resources",
+        "Outputs");
+    requireOnly(template.path("Outputs"), "CustomImageId", "CopyImageIds");
+    for (JsonNode parameter : template.path("Parameters")) {
+      requireOnly(parameter, "Type", "Description", "Label", "Default");
+      if (parameter.hasNonNull("Default") && !parameter.path("Default").asText().equals("Null")) {
+        throw notHonoured("Default");
+      }
+    }
+    checkCopy(resources.elements().next());
+  }
+
+  private static void checkCopy(JsonNode copy) {
+    requireOnly(copy, "Type", "Count", "Properties");
+    if (copy.has("Count") && !copy.path("Count").equals(parse(COUNT))) {
+      throw notHonoured("Count");
+    }
+    for (Map.Entry<String, JsonNode> property : fields(copy.path("Properties"))) {
+      if (!property.getValue().equals(parse(honouredValue(property.getKey())))) {
+        throw notHonoured(property.getKey());
+      }
+    }
+  }
+
+  /** Returns the expression that takes a property from the parameters. */
+  private static String honouredValue(String property) {
+    return switch (property) {
+      case "ImageId", "DestinationImageName", "DestinationDescription", "ResourceGroupId", "Tag" ->
+          "{\"Ref\":\"%s\"}".formatted(property);
+      case "DestinationRegionId", "Encrypted", "KMSKeyId" ->
+          """
+          {"Fn::Jq":["First",".%s",{"Fn::Select":[{"Ref":"ALIYUN::Index"},{"Ref":"Destinations"}]}]}
+          """
+              .formatted(property);
+      default -> throw notHonoured(property);
+    };
+  }
+
+  private static void requireOnly(JsonNode object, String... names) {
+    for (Map.Entry<String, JsonNode> field : fields(object)) {
+      if (!List.of(names).contains(field.getKey())) {
+        throw invalid(RpcParameters.printable(field.getKey()) + " is not supported; remove it");
+      }
+    }
+  }
+
+  private static Set<Map.Entry<String, JsonNode>> fields(JsonNode object) {
+    if (!object.isObject() && !object.isMissingNode()) {
+      throw invalid("Properties, Outputs and each parameter must be objects");
+    }
+    return object.properties();
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return (text.stripLeading().startsWith("{") ? StrictJson.mapper() : YAML).readTree(text);
+    } catch (JsonProcessingException | NumberFormatException e) {
+      throw invalid("must be JSON or YAML");
+    }
+  }
+
+  private static RpcException notHonoured(String name) {
+    return invalid(
+        "%s would have no effect; remove it, and use the stack's parameters, such as Destinations"
+            .formatted(RpcParameters.printable(name)));
+  }
+
+  private static RpcException invalid(String problem) {
+    return CopyImagesTemplate.invalid("TemplateBody: " + problem);
+  }
+}

@@ -1,0 +1,92 @@
+package io.sealift.coordinator.alibaba.rpc;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Builds the fields of a response in order. Lists are nested as the interfaces document them. */
+public final class ResponseFields {
+  private final ObjectNode node = JsonNodeFactory.instance.objectNode();
+
+  public ResponseFields put(String name, String value) {
+    node.put(name, value);
+    return this;
+  }
+
+  public ResponseFields put(String name, long value) {
+    node.put(name, value);
+    return this;
+  }
+
+  public ResponseFields put(String name, boolean value) {
+    node.put(name, value);
+    return this;
+  }
+
+  /** Adds a time in UTC, cut to whole seconds. */
+  public ResponseFields put(String name, Instant value) {
+    return put(name, value.truncatedTo(ChronoUnit.SECONDS).toString());
+  }
+
+  public ResponseFields put(String name, Optional<String> value) {
+    value.ifPresent(text -> node.put(name, text));
+    return this;
+  }
+
+  public ResponseFields put(String name, ResponseFields value) {
+    node.set(name, value.node);
+    return this;
+  }
+
+  /** Adds objects as {@code "names":{"name":[…]}}. */
+  public ResponseFields list(String names, String name, Stream<ResponseFields> items) {
+    ArrayNode list = node.putObject(names).putArray(name);
+    items.forEach(item -> list.add(item.node));
+    return this;
+  }
+
+  /** Adds objects as {@code "names":[…]}, the form of the newer interfaces. */
+  public ResponseFields array(String names, Stream<ResponseFields> items) {
+    ArrayNode list = node.putArray(names);
+    items.forEach(item -> list.add(item.node));
+    return this;
+  }
+
+  /** Adds texts as {@code "names":[…]}. */
+  public ResponseFields array(String names, Collection<String> items) {
+    ArrayNode list = node.putArray(names);
+    items.forEach(list::add);
+    return this;
+  }
+
+  /** Adds tags in the form that images and snapshots use. */
+  public ResponseFields tags(Map<String, String> tags) {
+    return list("Tags", "Tag", pairs(tags, "TagKey", "TagValue"));
+  }
+
+  /** Returns an object for each entry, sorted by key. */
+  public static Stream<ResponseFields> pairs(
+      Map<String, String> entries, String key, String value) {
+    return entries.entrySet().stream()
+        .sorted(Map.Entry.comparingByKey())
+        .map(entry -> new ResponseFields().put(key, entry.getKey()).put(value, entry.getValue()));
+  }
+
+  /** Returns a copy with the other fields added. */
+  public ResponseFields plus(ResponseFields more) {
+    ResponseFields both = new ResponseFields();
+    both.node.setAll(node);
+    both.node.setAll(more.node);
+    return both;
+  }
+
+  ObjectNode node() {
+    return node;
+  }
+}

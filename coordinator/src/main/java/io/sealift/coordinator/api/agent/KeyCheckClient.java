@@ -1,0 +1,94 @@
+package io.sealift.coordinator.api.agent;
+
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.model.TraceParent;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.BufferedResponse;
+import io.sealift.net.http.PinnedClients;
+import io.sealift.protocol.message.AgentErrorResponse;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.KeyTestRequest;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TicketSigner;
+import io.sealift.security.ticket.TransferTicket;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks one of a region's agents to try a key. Each TLS connection trusts only the certificate that
+ * the agent announced. Safe for use by many threads.
+ */
+public final class KeyCheckClient {
+  // The timeout is short, because a user waits for the plan that needs the answer.
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration TICKET_VALIDITY = Duration.ofMinutes(1);
+  private static final int MAX_ANSWER_BYTES = 1 << 20;
+
+  private final LiveAgents agents;
+  private final TicketSigner tickets;
+  private final InstantSource clock;
+  private final PinnedClients clients = new PinnedClients();
+
+  public KeyCheckClient(LiveAgents agents, TicketSigner tickets, InstantSource clock) {
+    this.agents = agents;
+    this.tickets = tickets;
+    this.clock = clock;
+  }
+
+  /**
+   * Tries a key. The answer is empty if the key works, and otherwise the reason. The reason is
+   * {@link FailureCode#NO_AGENT} if no agent answers within seconds.
+   */
+  public CompletionStage<Optional<FailureCode>> checkKey(
+      RegionId region, KeyTestRequest trial, TraceParent trace) {
+    Optional<AgentRegistered> agent = agents.pickForTransfer(region, clock.instant());
+    if (agent.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.of(FailureCode.NO_AGENT));
+    }
+    byte[] body = StrictJson.bytes(trial);
+    String ticket =
+        tickets.sign(
+            new TransferTicket.TryKey(
+                region, Hashes.sha256Hex(body), tickets.now().plus(TICKET_VALIDITY)));
+    Map<String, String> headers =
+        Map.of(
+            "Authorization",
+            "Sealift-Ticket " + ticket,
+            "Content-Type",
+            "application/json",
+            TraceParent.HEADER,
+            trace.header());
+    return clients
+        .request(agent.get(), "POST", KeyTestRequest.PATH, headers, TIMEOUT)
+        .fetch(body, MAX_ANSWER_BYTES)
+        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .handle(
+            (response, problem) ->
+                response == null ? Optional.of(FailureCode.NO_AGENT) : reason(response));
+  }
+
+  private static Optional<FailureCode> reason(BufferedResponse response) {
+    if (response.status() == 200) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          switch (response.status()) {
+            case 403 -> AgentErrorResponse.read(response.text()).code();
+            case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
+            default -> FailureCode.NO_AGENT;
+          });
+    } catch (IOException e) {
+      return Optional.of(FailureCode.NO_AGENT);
+    }
+  }
+}

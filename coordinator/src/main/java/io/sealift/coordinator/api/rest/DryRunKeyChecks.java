@@ -1,0 +1,74 @@
+package io.sealift.coordinator.api.rest;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.TraceParent;
+import io.sealift.protocol.api.JobApi.KeyCheck;
+import io.sealift.protocol.api.JobApi.PlannedTarget;
+import io.sealift.protocol.api.JobApi.TargetProblem;
+import io.sealift.protocol.message.KeyTestRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Tries the keys of a dry run, each in the region of its target, all at the same time. */
+public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
+  /** Asks one of a region's agents. The answer is empty if the key works, or else the reason. */
+  @FunctionalInterface
+  public interface KeyChecker {
+    CompletionStage<Optional<FailureCode>> ask(
+        RegionId region, KeyTestRequest trial, TraceParent trace);
+  }
+
+  /**
+   * Returns the targets with the results. Does not try the key of a target that already has a
+   * problem.
+   */
+  CompletionStage<List<PlannedTarget>> tried(
+      AccountId account, TraceParent trace, List<PlannedTarget> targets) {
+    List<CompletableFuture<PlannedTarget>> asked = new ArrayList<>();
+    for (int i = 0; i < targets.size(); i++) {
+      PlannedTarget target = targets.get(i);
+      String field = "targets[" + i + "].keyId";
+      asked.add(
+          target.problem().isPresent() || target.present()
+              ? completedFuture(target)
+              : tried(account, trace, target, field).toCompletableFuture());
+    }
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
+        .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
+  }
+
+  private CompletionStage<PlannedTarget> tried(
+      AccountId account, TraceParent trace, PlannedTarget target, String field) {
+    KeyReference key =
+        target.keyId().map(id -> new KeyReference(id.text())).orElse(KeyReference.DEFAULT);
+    return agents
+        .ask(target.region(), new KeyTestRequest(account, key), trace)
+        .thenApply(refusal -> judged(target, field, refusal));
+  }
+
+  private static PlannedTarget judged(
+      PlannedTarget target, String field, Optional<FailureCode> refusal) {
+    if (refusal.isEmpty()) {
+      return target.checked(KeyCheck.WORKS, Optional.empty());
+    }
+    if (refusal.get() == FailureCode.NO_AGENT || refusal.get() == FailureCode.NEEDS_UPGRADE) {
+      // Not a problem for the target, because a copy waits until an agent runs, or is upgraded.
+      return target.checked(KeyCheck.UNANSWERED, Optional.empty());
+    }
+    return target.checked(
+        KeyCheck.REFUSED,
+        Optional.of(
+            new TargetProblem(
+                field,
+                refusal.get().name(),
+                "the key service of %s refused the key".formatted(target.region()))));
+  }
+}

@@ -1,0 +1,158 @@
+package io.sealift.coordinator.api.rest;
+
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.http.RestCall;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.model.AccessRight;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.IdSource;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.TaskId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.TransferApi.DownloadDiskJson;
+import io.sealift.protocol.api.TransferApi.DownloadJson;
+import io.sealift.protocol.api.TransferApi.UploadDiskJson;
+import io.sealift.protocol.api.TransferApi.UploadJson;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.protocol.message.TaskHeader;
+import io.sealift.security.ticket.TicketSigner;
+import io.sealift.security.ticket.TransferTicket;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Tells users which agent to use for an upload or a download, and gives them a ticket for each
+ * disk. Anybody who has a ticket can use it. So tickets are never logged, and a ticket becomes
+ * invalid when one of its rights is withdrawn.
+ */
+public record TransferTicketIssuer(
+    LiveAgents agents, TicketSigner tickets, IdSource ids, CatalogPolicy policy) {
+  /** The lifetime of a ticket. A client that needs more time requests another ticket. */
+  public static final Duration VALIDITY = Duration.ofMinutes(30);
+
+  /**
+   * A disk to upload, and the segments that are already uploaded.
+   *
+   * @param base an older version in the region
+   */
+  record Upload(
+      SnapshotGeometry geometry,
+      boolean compressed,
+      PreparedSnapshot prepared,
+      Optional<SnapshotId> base,
+      Optional<Long> roomBytes,
+      List<SegmentFileName> sealedSegments) {}
+
+  record Download(SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest) {}
+
+  /** The disks of an image in one region, for a reader in the same or another region. */
+  record Downloads(
+      RegionId from,
+      RegionId to,
+      List<Download> disks,
+      Set<AccessRight> rights,
+      Optional<String> notice) {}
+
+  /**
+   * Returns the rights that a transfer needs: for the caller's access key, for the image, and for
+   * its key if that is a customer key.
+   */
+  static Set<AccessRight> rights(RestCall call, ImageId image, KeyReference key) {
+    Set<AccessRight> rights = new HashSet<>(Set.of(call.accessKey(), AccessRight.image(image)));
+    if (key.isCustomerKey()) {
+      rights.add(AccessRight.key(new KeyId(key.value())));
+    }
+    return rights;
+  }
+
+  UploadJson upload(
+      Identity caller,
+      CopyJobId jobId,
+      RegionId region,
+      List<Upload> disks,
+      Set<AccessRight> rights,
+      Instant now) {
+    AgentRegistered agent = agentOf(region, now);
+    TaskHeader head = new TaskHeader(new TaskId(TaskId.PREFIX + ids.next()), 1, jobId, region);
+    AccountId account = caller.account();
+    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
+    List<UploadDiskJson> offered =
+        disks.stream()
+            .map(
+                disk ->
+                    new UploadDiskJson(
+                        disk.prepared().snapshotId(),
+                        disk.geometry(),
+                        tickets.sign(
+                            new TransferTicket.Upload(
+                                account,
+                                head,
+                                disk.geometry(),
+                                disk.compressed(),
+                                disk.prepared(),
+                                disk.base(),
+                                disk.roomBytes(),
+                                rights,
+                                expires)),
+                        disk.base(),
+                        disk.sealedSegments()))
+            .toList();
+    return new UploadJson(
+        agent.controlEndpoint(), agent.certificateSha256(), offered, agent.others());
+  }
+
+  DownloadJson download(Identity caller, Downloads wanted, Instant now) {
+    RegionId region = wanted.from();
+    AgentRegistered agent = agentOf(region, now);
+    AccountId account = caller.account();
+    Instant expires = tickets.now().plus(caller.limit(VALIDITY, now));
+    List<DownloadDiskJson> offered =
+        wanted.disks().stream()
+            .map(
+                disk ->
+                    new DownloadDiskJson(
+                        disk.snapshotId(),
+                        disk.geometry(),
+                        disk.digest(),
+                        tickets.sign(
+                            new TransferTicket.Download(
+                                account,
+                                region,
+                                disk.snapshotId(),
+                                disk.digest(),
+                                wanted.rights(),
+                                expires))))
+            .toList();
+    return new DownloadJson(
+        agent.controlEndpoint(),
+        agent.certificateSha256(),
+        region,
+        policy.transfer(account, region, wanted.to()).name().toLowerCase(Locale.ROOT),
+        offered,
+        wanted.notice(),
+        agent.others());
+  }
+
+  private AgentRegistered agentOf(RegionId region, Instant now) {
+    return agents
+        .pickForTransfer(region, now)
+        .orElseThrow(
+            () ->
+                RefusedException.unavailable("region", "no agent of %s answers".formatted(region)));
+  }
+}

@@ -1,0 +1,16 @@
+package io.sealift.coordinator.audit;
+
+import io.sealift.coordinator.query.ClusterView;
+import java.util.Optional;
+
+/** Looks up the keys that requests refer to. */
+@FunctionalInterface
+public interface KeyRegionLookup {
+  /** Returns the region of a key, or empty for an unknown id. */
+  Optional<String> region(String keyId);
+
+  static KeyRegionLookup of(ClusterView view) {
+    return keyId ->
+        view.read(state -> state.key(keyId)).map(key -> key.description().region().value());
+  }
+}

@@ -1,0 +1,151 @@
+package io.sealift.coordinator.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.operations.audit.AuditEntry.UsedKey;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Collects the ids of jobs, keys, regions and other resources in a request and its response. It
+ * recognizes ids by their field names and ignores all other fields. So names, tags, texts and
+ * secrets never reach the audit log. Used by one thread at a time.
+ */
+final class ResourceIdCollector {
+  private static final int MAX_CHARACTERS = 128;
+  private static final int MAX_THINGS = 50;
+  private static final int MAX_DEPTH = 8;
+  private static final Pattern INDEX = Pattern.compile("\\.[0-9]{1,4}(?=\\.|$)");
+  // Ids of the request itself and of its sender, which other fields of a record hold.
+  private static final Set<String> NOT_RESOURCES =
+      Set.of("requestid", "hostid", "ownerid", "resourceownerid", "taskids");
+  // Accounts that an image is shared with, or no longer shared with.
+  private static final Set<String> ACCOUNTS =
+      Set.of("addaccount", "removeaccount", "addaccounts", "removeaccounts");
+
+  // These fields take an id or a name.
+  private static final Set<String> REFERENCES = Set.of("image", "imageid", "baseid");
+  private static final Pattern IMAGE_OR_SNAPSHOT = Pattern.compile("[ms]-[a-z0-9]{1,32}");
+
+  private final KeyRegionLookup keyNames;
+  private final Set<String> jobs = new LinkedHashSet<>();
+  private final Set<String> keys = new LinkedHashSet<>();
+  private final Set<String> regions = new LinkedHashSet<>();
+  private final Set<String> resources = new LinkedHashSet<>();
+  private int omitted;
+
+  ResourceIdCollector(KeyRegionLookup keyNames) {
+    this.keyNames = keyNames;
+  }
+
+  void add(String field, String value) {
+    if (value.isEmpty()) {
+      return;
+    }
+    String plain = INDEX.matcher(field).replaceAll("");
+    String name = plain.substring(plain.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    if (name.equals("jobid") || name.equals("operationid")) {
+      put(jobs, value);
+    } else if (name.endsWith("keyid") && !name.equals("accesskeyid")) {
+      put(keys, value);
+    } else if (name.equals("protectedresourcearn")) {
+      put(keys, value.substring(value.lastIndexOf('/') + 1));
+    } else if (name.equals("enabledeletionprotection")) {
+      if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
+        addFact("deletion-protection", Boolean.parseBoolean(value) ? "on" : "off");
+      }
+    } else if (name.endsWith("region") || name.endsWith("regionid")) {
+      put(regions, value);
+    } else if (REFERENCES.contains(name)) {
+      if (IMAGE_OR_SNAPSHOT.matcher(value).matches()) {
+        put(resources, value);
+      }
+    } else if (ACCOUNTS.contains(name)) {
+      addFact(name.startsWith("add") ? "share" : "unshare", value);
+    } else if (isResource(name)) {
+      put(resources, value);
+    }
+  }
+
+  /**
+   * Adds a version as its number and the ids of its images, because its name must not be logged.
+   */
+  void add(int version, List<String> imageIds) {
+    put(resources, "version:" + version);
+    imageIds.forEach(id -> put(resources, id));
+  }
+
+  void addFact(String kind, Object value) {
+    put(resources, kind + ":" + value);
+  }
+
+  private static boolean isResource(String name) {
+    boolean isId = name.endsWith("id") || name.endsWith("ids");
+    return (isId && !NOT_RESOURCES.contains(name)) || name.equals("aliasname");
+  }
+
+  void add(JsonNode object) {
+    add("", object, 0);
+  }
+
+  private void add(String name, JsonNode value, int depth) {
+    if (depth > MAX_DEPTH) {
+      return;
+    }
+    if (value.isObject()) {
+      for (Map.Entry<String, JsonNode> field : value.properties()) {
+        add(field.getKey(), field.getValue(), depth + 1);
+      }
+    } else if (value.isArray()) {
+      value.forEach(element -> add(name, element, depth + 1));
+    } else if (value.isTextual()) {
+      add(name, value.asText());
+    }
+  }
+
+  // The number of ids in a request is limited only by its size. A record keeps the first ones.
+  private void put(Set<String> things, String value) {
+    String id = shortened(value);
+    if (things.size() < MAX_THINGS) {
+      things.add(id);
+    } else if (!things.contains(id)) {
+      omitted++;
+    }
+  }
+
+  /** Returns the number of ids that the record leaves out, or empty if it has all. */
+  Optional<Integer> omitted() {
+    return omitted > 0 ? Optional.of(omitted) : Optional.empty();
+  }
+
+  static String shortened(String text) {
+    return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "...";
+  }
+
+  Optional<String> job() {
+    return jobs.stream().findFirst();
+  }
+
+  List<UsedKey> keys() {
+    List<UsedKey> used = new ArrayList<>();
+    for (String key : keys) {
+      used.add(new UsedKey(key, keyNames.region(key)));
+    }
+    return used;
+  }
+
+  List<String> regions() {
+    return List.copyOf(regions);
+  }
+
+  List<String> resources() {
+    List<String> all = new ArrayList<>(resources);
+    jobs.stream().skip(1).forEach(all::add);
+    return all;
+  }
+}

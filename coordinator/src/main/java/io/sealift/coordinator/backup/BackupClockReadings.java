@@ -1,0 +1,24 @@
+package io.sealift.coordinator.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The clocks at one round of the backups.
+ *
+ * @param now the wall-clock time
+ * @param steady a monotonic time, for measuring waits
+ * @param certain a confirmed lower bound of the real time, for deciding deletions
+ */
+record BackupClockReadings(Instant now, Instant steady, Instant certain) {
+  /** Each machine gets a new backup this often, also without a change. */
+  static final Duration DAILY = Duration.ofDays(1);
+
+  /**
+   * Whether a time is more than {@code age} ago. A time far in the future also counts, so that a
+   * wrong clock cannot delay backups.
+   */
+  boolean isOlder(Instant time, Duration age) {
+    return Duration.between(time, now).abs().compareTo(age) > 0;
+  }
+}

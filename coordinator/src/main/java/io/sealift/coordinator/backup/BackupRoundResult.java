@@ -1,0 +1,234 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.model.RegionId;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.api.BackupApi;
+import io.sealift.protocol.api.BackupApi.BackupState;
+import io.sealift.protocol.api.BackupApi.MachineBackupJson;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The result of one round of the backups, and the status that follows from it. It rests on files
+ * that their holders have checked, and not on messages that were sent.
+ *
+ * @param own the head office's backups, the newest first
+ * @param isCurrent whether the newest one has all changes that matter
+ * @param failure why the last attempt to make one has failed
+ * @param copy absent unless the user has named a directory, and there is a backup
+ * @param excess the largest part of a backup that no branch takes, and no other disk has
+ */
+@RecordBuilder
+record BackupRoundResult(
+    Optional<PublicRecoveryKeyFile> recovery,
+    List<StoredBackup> own,
+    boolean isCurrent,
+    Optional<String> failure,
+    Optional<BackupDirectoryMirror.Result> copy,
+    Optional<String> excess,
+    List<RegionBackups> regions)
+    implements BackupRoundResultBuilder.With {
+  /** A backup is outdated at this age, which exceeds a weekend without power. */
+  private static final Duration OLD = Duration.ofDays(3);
+
+  /** The state before the first backup round has run. */
+  static final BackupRoundResult NONE = withoutKey(List.of());
+
+  static BackupRoundResult withoutKey(List<RegionBackups> regions) {
+    return new BackupRoundResult(
+        Optional.empty(),
+        List.of(),
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        regions);
+  }
+
+  BackupRoundResult failed(String reason) {
+    return withIsCurrent(false).withFailure(Optional.of(reason));
+  }
+
+  List<BackupApi.BackupFileJson> files() {
+    return Stream.concat(
+            own.stream().map(one -> file(one, true)),
+            regions.stream()
+                .flatMap(
+                    region -> region.stored().stream().map(one -> file(one, region.uses(one)))))
+        .toList();
+  }
+
+  private static BackupApi.BackupFileJson file(StoredBackup stored, boolean inUse) {
+    SealedBackup backup = stored.backup();
+    return new BackupApi.BackupFileJson(
+        backup.id(),
+        backup.label().region(),
+        stored.storedAt(),
+        backup.size(),
+        backup.signer(),
+        inUse);
+  }
+
+  Optional<SealedBackup> find(String backupId) {
+    return Stream.concat(own.stream(), regions.stream().flatMap(region -> region.stored().stream()))
+        .map(StoredBackup::backup)
+        .filter(backup -> backup.id().equals(backupId))
+        .findFirst();
+  }
+
+  /** Returns the head office, and then the regions. No state is {@code PENDING} yet. */
+  List<MachineBackupJson> machines(BackupClockReadings time) {
+    MachineBackupJson headOffice = headOffice(time);
+    return Stream.concat(
+            Stream.of(headOffice),
+            regions.stream()
+                .filter(region -> region.ringId().isPresent())
+                .map(region -> region(region, headOffice, time)))
+        .toList();
+  }
+
+  private record MachineStatus(
+      Optional<RegionId> region, Optional<StoredBackup> last, List<String> keptAt) {
+    MachineBackupJson in(BackupState state, String reason) {
+      return new MachineBackupJson(
+          region,
+          OpenEnum.of(state),
+          last.map(StoredBackup::storedAt),
+          last.map(one -> one.file().toString()),
+          keptAt,
+          reason.isEmpty() ? Optional.empty() : Optional.of(reason));
+    }
+
+    Optional<String> whyOutdated(boolean hasAllChanges, BackupClockReadings time) {
+      if (last.isEmpty()) {
+        return Optional.of("there is no backup yet");
+      }
+      if (time.isOlder(last.get().storedAt(), OLD)) {
+        return Optional.of("the last backup is more than %d days old".formatted(OLD.toDays()));
+      }
+      return hasAllChanges ? Optional.empty() : Optional.of("the last changes are not saved yet");
+    }
+  }
+
+  private MachineBackupJson headOffice(BackupClockReadings time) {
+    Optional<StoredBackup> last = own.stream().findFirst();
+    MachineStatus row =
+        new MachineStatus(Optional.empty(), last, last.map(this::holders).orElse(List.of()));
+    Optional<String> failed =
+        failure.or(() -> copied().flatMap(BackupDirectoryMirror.Result::failure));
+    if (failed.isPresent()) {
+      return row.in(BackupState.FAILED, failed.get());
+    }
+    if (recovery.isEmpty()) {
+      return row.in(BackupState.OFF, "the cluster has no recovery key");
+    }
+    return row.whyOutdated(isCurrent, time)
+        .map(why -> row.in(BackupState.OUTDATED, why))
+        .orElseGet(() -> byHolders(row));
+  }
+
+  private MachineBackupJson byHolders(MachineStatus row) {
+    if (awaitsDirectory()) {
+      return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
+    }
+    // An oversized backup is unsent even if a branch has an equivalent one, which is not renewed.
+    if (excess.isPresent() && branches().findAny().isPresent()) {
+      return row.in(
+          BackupState.UNSENT,
+          "it is too large for the branches, so set coordinator.backup-directory, or reduce its"
+              + " largest part: "
+              + excess.get());
+    }
+    if (!row.keptAt().isEmpty()) {
+      return row.in(BackupState.SAFE, "");
+    }
+    if (branches().findAny().isEmpty()) {
+      return row.in(BackupState.LOCAL, "the cluster has only one machine");
+    }
+    return row.in(BackupState.UNSENT, "no branch has received it yet");
+  }
+
+  /** Whether neither the backup directory nor its size keeps the newest backup from being safe. */
+  boolean isReadyForBranches() {
+    return !awaitsDirectory() && excess.isEmpty();
+  }
+
+  private boolean awaitsDirectory() {
+    return copy.isPresent() && copied().isEmpty();
+  }
+
+  /** The result of copying the newest backup to the user's backup directory. */
+  private Optional<BackupDirectoryMirror.Result> copied() {
+    return copy.filter(result -> result.backupId().equals(own.get(0).backup().id()));
+  }
+
+  private Stream<RegionBackups> branches() {
+    return regions.stream().filter(region -> !region.isLocal() && region.report().isPresent());
+  }
+
+  private List<String> holders(StoredBackup last) {
+    return Stream.concat(
+            copied()
+                .filter(BackupDirectoryMirror.Result::isElsewhere)
+                .map(result -> result.directory().toString())
+                .stream(),
+            branches()
+                .filter(region -> region.holding(last).isPresent())
+                .map(region -> region.id().value()))
+        .toList();
+  }
+
+  private MachineBackupJson region(
+      RegionBackups region, MachineBackupJson headOffice, BackupClockReadings time) {
+    // A key ring on the head office's machine is stored elsewhere only within that machine's
+    // backup.
+    boolean isInside = region.isLocal() || region.report().isEmpty();
+    List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
+    MachineStatus row =
+        new MachineStatus(
+            Optional.of(region.id()),
+            region.last(),
+            region.last().isEmpty() || (isInside && !isCurrent) ? List.of() : places);
+    if (recovery.isEmpty()) {
+      return row.in(BackupState.OFF, headOffice.reason().orElse(""));
+    }
+    if (region.refuses(recovery.get().keys())) {
+      return row.in(
+          BackupState.OTHER_KEY,
+          "it has pinned the recovery key %s, but the head office has %s"
+              .formatted(
+                  region.report().flatMap(BackupsChecked::recoveryKey).orElseThrow(),
+                  recovery.get().keys().current().fingerprint()));
+    }
+    Optional<String> failed =
+        region
+            .failure()
+            .or(
+                () ->
+                    region
+                        .report()
+                        .flatMap(BackupsChecked::failure)
+                        .map(why -> why.by(region.id())));
+    if (failed.isPresent()) {
+      return row.in(BackupState.FAILED, failed.get());
+    }
+    Optional<String> outdated = row.whyOutdated(region.isSaved(recovery.get().keys()), time);
+    if (outdated.isPresent()) {
+      return row.in(
+          BackupState.OUTDATED,
+          outdated.get() + (region.isOnline() ? "" : ", and the site is offline"));
+    }
+    if (!row.keptAt().isEmpty()) {
+      return row.in(BackupState.SAFE, "");
+    }
+    return headOffice.state().is(BackupState.LOCAL)
+        ? row.in(BackupState.LOCAL, headOffice.reason().orElse(""))
+        : row.in(BackupState.UNSENT, "it leaves with the head office's backup");
+  }
+}

@@ -1,0 +1,53 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.engine.JournalCodec;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds out who has made the head office's backup too large for the branches. */
+final class BackupSizeAnalysis {
+  private BackupSizeAnalysis() {}
+
+  /**
+   * Returns the party with the most bytes, as {@code the jobs of account acme}. Reads all entities.
+   */
+  static String heaviest(Collection<Entity> entities) {
+    Map<String, Long> bytes = new TreeMap<>();
+    entities.forEach(
+        entity -> bytes.merge(party(entity), (long) JournalCodec.encode(entity).length, Long::sum));
+    return bytes.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .orElse("the settings");
+  }
+
+  private static String party(Entity entity) {
+    if (entity instanceof FollowingHost host) {
+      return "the host reports of account %s in %s"
+          .formatted(host.account(), host.report().region());
+    } else if (entity instanceof Hold hold) {
+      return "the holds of access key " + String.join(", ", hold.accessKeys());
+    } else if (entity instanceof RegionKey key) {
+      return "the keys of region " + key.description().region();
+    } else if (entity instanceof CopyJob job) {
+      return "the jobs of account " + job.account();
+    } else if (entity instanceof TargetCopy target) {
+      return "the jobs of account " + target.account();
+    } else if (entity instanceof Image image) {
+      return "the images of account " + image.account();
+    } else if (entity instanceof Snapshot snapshot) {
+      return "the images of account " + snapshot.account();
+    }
+    // Keep two segments of the key: for aliases, groups and names, the second is the account.
+    return "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
+  }
+}

@@ -1,0 +1,227 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.ClusterId;
+import io.sealift.operations.backup.BackupContents;
+import io.sealift.operations.backup.BackupDirectory;
+import io.sealift.operations.backup.BackupDirectory.StoredBackup;
+import io.sealift.operations.backup.PublicRecoveryKey;
+import io.sealift.operations.backup.SealedBackup;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes a backup of the head office when one is due. Confined to the thread of the backups. */
+final class HeadOfficeBackupScheduler {
+  private static final Logger LOGGER = LoggerFactory.getLogger(HeadOfficeBackupScheduler.class);
+
+  /** The debounce delay after a change, so that several commands in a row share one backup. */
+  private static final Duration DELAY = Duration.ofSeconds(10);
+
+  /**
+   * A standby waits longer, because the owner's backup usually appears in their shared directory.
+   */
+  private static final Duration STANDBY_DELAY = Duration.ofMinutes(2);
+
+  /** A pause follows each backup, so that those of a large journal take at most 5 % of the time. */
+  private static final int PAUSE_FACTOR = 20;
+
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(20);
+
+  private final BackupDirectory directory;
+  private final Path requestFile;
+  private final BackupSource source;
+  private final ClusterView view;
+  private final InstantSource steady;
+  private final RetryTimer attempts = new RetryTimer();
+  private Optional<Instant> dueSince = Optional.empty();
+  private Optional<String> failure = Optional.empty();
+  private Instant pausedUntil = Instant.MIN;
+  private String savedState = "";
+  private boolean isCurrent;
+  private String weighedId = "";
+  private String heaviest = "";
+
+  HeadOfficeBackupScheduler(
+      CoordinatorFiles files, BackupSource source, ClusterView view, InstantSource steady) {
+    this.directory = new BackupDirectory(files.backupsOfHeadOffice());
+    this.requestFile = files.backups().resolve("last-request");
+    this.source = source;
+    this.view = view;
+    this.steady = steady;
+  }
+
+  /** Returns the backups for this recovery key, the newest first. */
+  List<StoredBackup> list(PublicRecoveryKey key) throws IOException {
+    return directory.list().stream()
+        .filter(one -> one.backup().signer().equals(key.headOffice()))
+        .toList();
+  }
+
+  /** Whether the newest backup had all changes at the last update. */
+  boolean isCurrent() {
+    return isCurrent;
+  }
+
+  Optional<String> failure() {
+    return failure;
+  }
+
+  /** Names the largest part of the newest backup, if that is too large for the branches. */
+  Optional<String> excess(List<StoredBackup> stored) {
+    if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
+      return Optional.empty();
+    }
+    if (!stored.get(0).backup().id().equals(weighedId)) {
+      weighedId = stored.get(0).backup().id();
+      heaviest = BackupSizeAnalysis.heaviest(view.read(ClusterState::entities).values());
+    }
+    return Optional.of(heaviest);
+  }
+
+  /**
+   * Writes a backup if one is due. After an error, {@link #failure} returns the reason until a
+   * backup succeeds.
+   */
+  void update(
+      PublicRecoveryKeyFile recovery,
+      List<RegionBackups> regions,
+      boolean isForced,
+      boolean isOwner,
+      BackupClockReadings time)
+      throws InterruptedException {
+    try {
+      Map<String, BackupContents> parts = source.parts();
+      String state =
+          BackupTriggers.state(
+              view.read(BackupTriggers::entities),
+              parts,
+              regions,
+              recovery.keys().current(),
+              lastRequest(isForced));
+      List<StoredBackup> stored = list(recovery.keys().current());
+      // Two coordinators with different settings must not replace each other's backup endlessly.
+      Optional<StoredBackup> last =
+          stored.stream()
+              .limit(state.equals(savedState) ? 2 : 1)
+              .filter(one -> one.backup().label().state().equals(state))
+              .findFirst();
+      isCurrent = last.isPresent();
+      if (!isForced
+          && failure.isEmpty()
+          && last.filter(one -> !time.isOlder(one.storedAt(), BackupClockReadings.DAILY))
+              .isPresent()) {
+        dueSince = Optional.empty();
+      } else if (isForced || hasWaited(isOwner, state, time.steady())) {
+        write(recovery, parts, regions, state, time);
+      }
+    } catch (IOException e) {
+      Optional<String> reason = Optional.of(Directories.reason(e));
+      if (!reason.equals(failure)) {
+        LOGGER.atWarn().addKeyValue("reason", reason.get()).log("backup failed");
+      }
+      failure = reason;
+    }
+  }
+
+  /**
+   * Returns a random id of the last manual request. It is part of the state's hash, so a requested
+   * backup counts as safe only when another machine has that very backup.
+   */
+  private byte[] lastRequest(boolean isNew) throws IOException {
+    if (isNew) {
+      StateFile.shared(requestFile, UUID.class).write(UUID.randomUUID());
+    }
+    return Files.exists(requestFile) ? Files.readAllBytes(requestFile) : new byte[0];
+  }
+
+  private boolean hasWaited(boolean isOwner, String state, Instant now) {
+    dueSince = dueSince.or(() -> Optional.of(now));
+    return !now.isBefore(dueSince.orElseThrow().plus(isOwner ? DELAY : STANDBY_DELAY))
+        && !now.isBefore(pausedUntil)
+        // Make no backup before a restore is confirmed, because the existing ones may be better.
+        && view.read(Restore::of).map(Restore::confirmed).orElse(true)
+        && attempts.isDue(state, now);
+  }
+
+  private void write(
+      PublicRecoveryKeyFile recovery,
+      Map<String, BackupContents> parts,
+      List<RegionBackups> regions,
+      String state,
+      BackupClockReadings time)
+      throws IOException, InterruptedException {
+    // Keep the backups that sites are still receiving, or a slow site might never get a whole one.
+    List<String> inTransit =
+        regions.stream()
+            .filter(RegionBackups::isOnline)
+            .flatMap(
+                region -> region.report().flatMap(AgentMessage.BackupsChecked::receiving).stream())
+            .toList();
+    Map<String, BackupContents> all = new HashMap<>(parts);
+    all.putAll(SavedKeyRings.of(regions, view.read(HeadOfficeBackupScheduler::cluster)));
+    SealedBackup.Content content = source.withJournal(all);
+    var label =
+        new SealedBackup.Label(
+            Optional.empty(),
+            view.read(HeadOfficeBackupScheduler::series),
+            state,
+            time.now().truncatedTo(ChronoUnit.SECONDS));
+    directory.pruneAround(
+        time.certain(),
+        inTransit,
+        () ->
+            directory.write(
+                file ->
+                    SealedBackup.write(
+                        file, label, recovery.keys().current(), recovery.signer(), content),
+                time.now()));
+    Duration pause = Duration.between(time.steady(), steady.instant()).multipliedBy(PAUSE_FACTOR);
+    pausedUntil = time.steady().plus(Collections.min(List.of(pause, LONGEST_PAUSE)));
+    savedState = state;
+    isCurrent = true;
+    failure = Optional.empty();
+    dueSince = Optional.empty();
+    attempts.reset();
+  }
+
+  private static Optional<ClusterId> cluster(ClusterState state) {
+    return state.all(RegionStore.class, RegionStore.KIND).stream()
+        .map(RegionStore::clusterId)
+        .findFirst();
+  }
+
+  /**
+   * Names the backup series by the journal's creation time. A restore continues the series, and a
+   * cluster that started empty begins a new one.
+   */
+  private static String series(ClusterState state) {
+    return "begun-"
+        + state
+            .account(Account.FIRST_ADMINISTRATOR)
+            .map(Account::createdAt)
+            .orElse(Instant.EPOCH)
+            .toEpochMilli();
+  }
+}

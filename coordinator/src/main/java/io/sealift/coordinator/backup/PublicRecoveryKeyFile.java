@@ -1,0 +1,36 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.coordinator.account.CoordinatorFiles;
+import io.sealift.operations.backup.BackupSigner;
+import io.sealift.operations.backup.RecoveryKey;
+import io.sealift.operations.backup.RecoveryKeys;
+import io.sealift.runtime.file.StateFile;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The coordinator's file with the public recovery keys. Its content cannot decrypt a backup.
+ *
+ * @param signer signs the head office's backups
+ * @param checkedAt when an administrator first showed that they have the current key
+ */
+@RecordBuilder
+public record PublicRecoveryKeyFile(
+    RecoveryKeys keys, BackupSigner signer, Optional<Instant> checkedAt)
+    implements PublicRecoveryKeyFileBuilder.With {
+  public static PublicRecoveryKeyFile of(RecoveryKey key) {
+    return new PublicRecoveryKeyFile(RecoveryKeys.of(key), key.headOffice(), Optional.empty());
+  }
+
+  /** Empty until the cluster has a recovery key. */
+  public static Optional<PublicRecoveryKeyFile> read(CoordinatorFiles files) throws IOException {
+    return StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).read();
+  }
+
+  /** Saves the file. A running coordinator notices the change within seconds. */
+  public void write(CoordinatorFiles files) throws IOException {
+    StateFile.shared(files.recovery(), PublicRecoveryKeyFile.class).update(this);
+  }
+}

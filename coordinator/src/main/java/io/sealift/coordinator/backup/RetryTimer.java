@@ -1,0 +1,32 @@
+package io.sealift.coordinator.backup;
+
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Decides when to retry an attempt that has had no effect, with backoff. Confined to one thread.
+ */
+final class RetryTimer {
+  private Optional<Object> last = Optional.empty();
+  private Instant nextAt = Instant.MIN;
+  private int tries;
+
+  /**
+   * Returns whether the attempt is due, and counts it if so. A different attempt is due at once.
+   */
+  boolean isDue(Object attempt, Instant steady) {
+    if (!last.equals(Optional.of(attempt))) {
+      last = Optional.of(attempt);
+      tries = 0;
+    } else if (steady.isBefore(nextAt)) {
+      return false;
+    }
+    nextAt = steady.plus(Backoff.BACKUP.after(++tries));
+    return true;
+  }
+
+  void reset() {
+    last = Optional.empty();
+  }
+}

@@ -1,0 +1,68 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.decision.batch.AgentRoster;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.model.release.ProgramRelease;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Journals a {@link RegionAbsence} when all agents of a region have stopped reporting. Confined to
+ * the engine's thread.
+ */
+final class RegionAbsenceDetector {
+  /** A new owner of the engine has heard every running agent after this time. */
+  private static final Duration WARM_UP = Duration.ofMinutes(3);
+
+  private final Map<RegionId, Instant> lastHeard = new HashMap<>();
+  private final Map<RegionId, ProgramRelease> programs = new HashMap<>();
+
+  /**
+   * The regions to check. A region leaves this set once its absence is journaled, so that a long
+   * absence costs no work.
+   */
+  private final Set<RegionId> watched = new TreeSet<>();
+
+  private Set<RegionId> regions = Set.of();
+  private @Nullable Instant firstLook;
+
+  void heard(RegionId region, ProgramRelease program, Instant engineTime) {
+    programs.put(region, program);
+    lastHeard.put(region, engineTime);
+    watched.add(region);
+  }
+
+  void check(Changes changes, AgentRoster roster, Instant now) {
+    ClusterState state = changes.state();
+    Instant time = changes.time();
+    firstLook = firstLook == null ? time : firstLook;
+    if (firstLook.plus(WARM_UP).isBefore(time) && !regions.equals(state.regions())) {
+      regions = state.regions();
+      watched.addAll(regions);
+    }
+    for (RegionId region : watched.stream().filter(id -> roster.agents(id, time) == 0).toList()) {
+      if (state.regions().contains(region) && RegionAbsence.of(state, region).isEmpty()) {
+        Optional<Instant> last = Optional.ofNullable(lastHeard.get(region));
+        Optional<Instant> contact = last.map(at -> now.minus(Duration.between(at, time)));
+        changes.put(
+            new RegionAbsence(
+                region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
+      } else {
+        // An absent region is dropped only at the next check, because the batch with its record may
+        // still be undone.
+        watched.remove(region);
+        lastHeard.remove(region);
+        programs.remove(region);
+      }
+    }
+  }
+}

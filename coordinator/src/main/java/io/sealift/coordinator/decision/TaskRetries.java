@@ -1,0 +1,137 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Parks a task after a failed attempt, until it is published again. */
+record TaskRetries(DecisionContext context) implements Decider {
+  private static final int SILENT_TRIES = 3;
+
+  void tryLater(CopyTask failed) {
+    changes().put(failed.parked(engineTime().plus(Backoff.TASK.after(failed.failures()))));
+  }
+
+  /**
+   * Handles a task that an agent could not start. The agent may have registered after the task was
+   * published. The next try usually succeeds. After several failed tries, users see the reason for
+   * the wait.
+   */
+  void handedBack(CopyTask task, FailureCode code, String reason) {
+    Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
+    Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
+    changes()
+        .put(
+            task.dispatch() <= SILENT_TRIES
+                ? task.parked(next)
+                : task.blockedBy(new CopyTask.Outage(code, reason, since), next));
+  }
+
+  /**
+   * Parks a task that needs a newer release, and counts no failure. Returns false for a key change
+   * that must not take effect late, and for a copy. A copy waits as in any outage, so that a
+   * hostile source cannot hold it forever.
+   */
+  boolean holdsForUpgrade(CopyTask task, String reason) {
+    Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
+    boolean isCopy =
+        state().target(task.targetId()).filter(target -> !target.imported()).isPresent();
+    boolean cannotWait =
+        state()
+            .operation(task.jobId())
+            .filter(
+                it ->
+                    it.kind() instanceof Operation.KeyChange change && !change.action().withdraws())
+            .isPresent();
+    if (isCopy || cannotWait) {
+      return false;
+    }
+    var outage = new CopyTask.Outage(FailureCode.NEEDS_UPGRADE, reason, since);
+    changes()
+        .put(task.blockedBy(outage, engineTime().plus(Backoff.UPGRADE.after(task.dispatch()))));
+    return true;
+  }
+
+  /** Ends the long pauses of tasks that may have waited for this region's upgrade. */
+  void agentJoined(RegionId region) {
+    for (CopyTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
+      if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
+          && involves(task, region)) {
+        changes().put(task.withPhaseSince(engineTime()));
+      }
+    }
+  }
+
+  private boolean involves(CopyTask task, RegionId region) {
+    return task.region().equals(region)
+        || state()
+            .target(task.targetId())
+            .flatMap(target -> target.fetchesFrom(state()))
+            .equals(Optional.of(region));
+  }
+
+  void heldUp(CopyTask task, TargetCopy target, FailureCode code, String reason) {
+    if (!holds(task, code, reason)) {
+      lifecycle().fail(target, code, reason);
+    }
+  }
+
+  /**
+   * Parks an operation that waits for a service. A key change fails instead, because it must not
+   * take effect long after its request. But a withdrawal that its site cannot save is already in
+   * effect in the site's memory, so it waits without a limit. No other key change fails with {@code
+   * STORE_UNAVAILABLE}.
+   */
+  boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
+
+    boolean waits =
+        changesKey(task) ? code == FailureCode.STORE_UNAVAILABLE : code.isServiceOutage();
+    return waits && state().operation(task.jobId()).isPresent() && holds(task, code, reason);
+  }
+
+  private boolean changesKey(CopyTask task) {
+    return state()
+        .operation(task.jobId())
+        .filter(operation -> operation.kind() instanceof Operation.KeyChange)
+        .isPresent();
+  }
+
+  /**
+   * Whether the task belongs to a replication rule's copy that waits for an absent hub. Such a copy
+   * does not time out, because no other version can reach the region meanwhile.
+   */
+  private boolean isRuleBehindAbsentHub(CopyTask task) {
+    return RegionAbsence.onRouteTo(state(), task.region()).findAny().isPresent()
+        && Version.isCopiedByRule(state(), task.targetId());
+  }
+
+  /**
+   * Parks the task with backoff during an outage. Returns false instead if the outage has lasted
+   * too long.
+   */
+  private boolean holds(CopyTask task, FailureCode code, String reason) {
+    // Time in which the calendar is off does not count as an outage, because the link may be down
+    // on purpose.
+    boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
+    Instant since =
+        isOff ? engineTime() : task.outage().map(CopyTask.Outage::since).orElse(engineTime());
+    if (since.plus(EnginePolicy.OUTAGE_TIMEOUT).isAfter(engineTime()) || changesKey(task)) {
+      CopyTask.Outage outage = new CopyTask.Outage(code, reason, since);
+      Backoff pauses = code == FailureCode.NEEDS_UPGRADE ? Backoff.UPGRADE : Backoff.TASK;
+      changes().put(task.blockedBy(outage, engineTime().plus(pauses.after(task.dispatch()))));
+      return true;
+    }
+    return false;
+  }
+}

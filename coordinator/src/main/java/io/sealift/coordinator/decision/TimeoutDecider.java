@@ -1,0 +1,198 @@
+package io.sealift.coordinator.decision;
+
+import io.sealift.coordinator.decision.batch.Decision;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides the changes that depend only on time: publishes parked and silent tasks again, and
+ * removes or archives old records.
+ */
+record TimeoutDecider(DecisionContext context) implements Decider {
+  /**
+   * Returns one decision for each task that must be published again or has failed.
+   *
+   * @param regions only the published tasks of these regions are checked
+   */
+  List<Decision> checks(Collection<RegionId> regions) {
+    List<Decision> checks = new ArrayList<>();
+    state().tasks().due(engineTime()).forEach(task -> checks.add(check(task, this::again)));
+    liveness().trackPublished(state(), engineTime());
+    for (RegionId region : regions) {
+      roster()
+          .heardSince(region, engineTime())
+          .map(liveness()::listeningSince)
+          .ifPresent(listening -> checks.addAll(published(region, listening)));
+    }
+    return checks;
+  }
+
+  /**
+   * Checks the tasks that are with a region's agents. Silence counts only while the agents are
+   * heard at all. During a Kafka outage no agent is heard, and a new owner has not heard any agent
+   * yet, but the task may still be running. A task that was last heard before such a break is
+   * handled like one that no agent has started: it is published again and does not fail.
+   *
+   * @param listening since when the region's agents have been heard without a break
+   */
+  private List<Decision> published(RegionId region, Instant listening) {
+    List<Decision> checks = new ArrayList<>();
+    Instant silence = engineTime().minus(EnginePolicy.SILENCE);
+    liveness()
+        .silent(state(), region, listening, silence)
+        .forEach(task -> checks.add(check(task, this::fallenSilent)));
+    Instant start = engineTime().minus(EnginePolicy.START_DEADLINE);
+    if (listening.isBefore(start)) {
+      // Agents take tasks in the order of publication. So a task is lost if slots have been free
+      // for some time, or if agents have started much later ones.
+      boolean free = roster().isFreeSince(region, start, engineTime());
+      Instant lost =
+          free ? start : liveness().newestStarted(region).minus(EnginePolicy.START_DEADLINE);
+      liveness()
+          .notStarted(state(), region, lost)
+          .forEach(task -> checks.add(check(task, this::again)));
+    }
+    return checks;
+  }
+
+  private Decision check(CopyTask task, Consumer<CopyTask> work) {
+    return new Decision(
+        task.key(),
+        () -> {
+          // Another check of this batch may have ended the task's target.
+          if (state().find(task.key()).equals(Optional.of(task))) {
+            work.accept(task);
+          }
+        },
+        reason -> new ReportDecider(context).attemptFailed(task, FailureCode.INTERNAL, reason));
+  }
+
+  private void fallenSilent(CopyTask task) {
+    new ReportDecider(context)
+        .attemptFailed(
+            task,
+            FailureCode.NO_AGENT,
+            "the agent stopped reporting, " + (task.failures() + 1) + " times");
+    liveness().forget(task.taskId());
+  }
+
+  private boolean isOver(Instant since, Duration wait) {
+    return since.plus(wait).isBefore(engineTime());
+  }
+
+  private void again(CopyTask task) {
+    liveness().forget(task.taskId());
+    if (exceedsRate(task)) {
+      // The segment waits in the queue again.
+      changes().remove(task.key());
+    } else {
+      changes().dispatch(task.redispatched(engineTime()));
+    }
+  }
+
+  /**
+   * Whether a segment task must return to the queue: the bandwidth calendar has turned its region
+   * off, or the region's rate has fallen so far that the task's ticket has expired.
+   */
+  private boolean exceedsRate(CopyTask task) {
+    RegionRate rate = RegionRate.of(state(), task.region());
+    boolean wasTooSlow =
+        task.outage().filter(outage -> outage.code() == FailureCode.TICKET_REFUSED).isPresent();
+    return task.work() instanceof CopyTask.Segment
+        && (rate.isOff()
+            || (wasTooSlow && !state().segmentQueue().hasRoom(rate, Integer.MAX_VALUE)));
+  }
+
+  /**
+   * Ends imports that wait too long for an upload, because their images count against the account's
+   * limit.
+   */
+  private void endAbandonedImports() {
+    for (TargetId id : liveness().nextUploads(state().work().uploading())) {
+      TargetCopy target = state().target(id).orElseThrow();
+      SnapshotId disk = target.snapshots().get(0);
+      boolean isSeed = !state().snapshot(disk).orElseThrow().origin().equals(disk);
+      Duration timeout = isSeed ? EnginePolicy.SEED_TIMEOUT : EnginePolicy.UPLOAD_TIMEOUT;
+      if (isOver(liveness().lastUpload(id, engineTime()), timeout)) {
+        String time = isSeed ? "an hour" : timeout.toHours() + " hours";
+        lifecycle().fail(target, FailureCode.UPLOAD_ABANDONED, "nothing was uploaded for " + time);
+      }
+    }
+  }
+
+  /**
+   * Returns a limited number of decisions about old records.
+   *
+   * @param isSkipped whether to leave out this key, so that it does not use up the limit
+   */
+  List<Decision> expiries(Predicate<String> isSkipped) {
+    List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
+    expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
+    expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
+    // Jobs and operations record their end in the time of day, not in the engine's time.
+    Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
+    state()
+        .expiry()
+        .endedBefore(certain.minus(policy().archiveAfter()))
+        .filter(isSkipped.negate())
+        .limit(EnginePolicy.ARCHIVED_AT_ONCE)
+        .forEach(key -> expiries.add(Decision.repeated(key, () -> archive(key))));
+    return expiries;
+  }
+
+  private void archive(String key) {
+    state().find(CopyJob.class, key).ifPresent(this::archive);
+    state().find(Operation.class, key).map(ArchivedWork::of).ifPresent(changes()::archive);
+  }
+
+  private void archive(CopyJob job) {
+    Optional<AcceptedRequest> request =
+        job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
+    // A job with a recent request only seems old: a clock that was behind has dated its end.
+    if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
+      changes().archive(ArchivedWork.of(state(), job));
+      request.ifPresent(accepted -> changes().remove(accepted.key()));
+    }
+  }
+
+  private void expire() {
+    expired().forEach(changes()::remove);
+  }
+
+  /** Whether expired records or stacks may remain after {@link #expiries}. */
+  boolean isBehind(Predicate<String> isSkipped) {
+    return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
+        || new StackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;
+  }
+
+  private List<String> expired() {
+    return Stream.concat(
+            state().expiry().outcomesBefore(engineTime().minus(EnginePolicy.OUTCOME_RETENTION)),
+            state().expiry().requestsBefore(engineTime().minus(EnginePolicy.REQUEST_RETENTION)))
+        .limit(EnginePolicy.EXPIRED_AT_ONCE)
+        .toList();
+  }
+}

@@ -1,0 +1,87 @@
+package io.sealift.coordinator.decision.batch;
+
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Region;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The limits for the engine's decisions.
+ *
+ * @param maxTargets targets per request
+ * @param runningPerAccountAndRegion targets that run at once. The others wait.
+ * @param archiveAfter jobs and operations move to the archive this long after their end
+ * @param catalog settings and limits for images and copies
+ * @param knownRegions the regions that the coordinator knows without the journal: removed regions,
+ *     then configured ones
+ */
+public record EnginePolicy(
+    int maxTargets,
+    int runningPerAccountAndRegion,
+    Duration archiveAfter,
+    CatalogPolicy catalog,
+    List<Region> knownRegions) {
+  public static final int MAX_TARGETS_LIMIT = 64;
+
+  /** The minimum validity of the tickets in a task. */
+  public static final Duration TICKET_VALIDITY = Duration.ofMinutes(15);
+
+  /** After this many failed attempts at a task, its target fails. */
+  public static final int ATTEMPTS_PER_TASK = 5;
+
+  /** Segment tasks that a region receives for each slot of its agents. */
+  public static final int WINDOW_PER_SLOT = 2;
+
+  /**
+   * A task that no agent started is published again after this time, if slots are free or agents
+   * have started later tasks.
+   */
+  public static final Duration START_DEADLINE = Duration.ofSeconds(6);
+
+  /** A started task is published again after this time without a report. */
+  public static final Duration SILENCE = Duration.ofSeconds(15);
+
+  /** A copy fails after waiting this long, for example for its source region. */
+  public static final Duration OUTAGE_TIMEOUT = Duration.ofHours(24);
+
+  /** An import fails after this time without an upload. */
+  public static final Duration UPLOAD_TIMEOUT = Duration.ofHours(24);
+
+  /**
+   * The upload timeout of a seed, an import that fills an existing version. It is short, because a
+   * replication rule's copy waits for the seed.
+   */
+  public static final Duration SEED_TIMEOUT = Duration.ofHours(1);
+
+  public static final Duration OUTCOME_RETENTION = Duration.ofMinutes(10);
+
+  /**
+   * How long a request token is remembered after its job ended. It is forgotten earlier if the job
+   * is archived.
+   */
+  public static final Duration REQUEST_RETENTION = Duration.ofDays(7);
+
+  /**
+   * The most jobs and operations that the engine archives in one turn, so that the first decisions
+   * after a long pause are not late.
+   */
+  public static final int ARCHIVED_AT_ONCE = 100;
+
+  /** The most outcomes and request tokens that one decision removes. */
+  public static final int EXPIRED_AT_ONCE = 1_000;
+
+  /** The most stacks that time out, roll back or are removed in one turn. */
+  public static final int STACKS_AT_ONCE = 100;
+
+  /** How long a stack is shown after it was deleted. */
+  public static final Duration STACK_RETENTION = Duration.ofMinutes(15);
+
+  public EnginePolicy {
+    if (maxTargets < 1 || maxTargets > MAX_TARGETS_LIMIT) {
+      throw new IllegalArgumentException("max targets must be 1 to 64: " + maxTargets);
+    }
+    if (runningPerAccountAndRegion < 1) {
+      throw new IllegalArgumentException("limits must be 1 or more");
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.sealift.coordinator.decision.key;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.state.KeyRingRecord;
+import io.sealift.coordinator.state.MissingStoreKeys;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.FailureCode;
+import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRotation;
+import io.sealift.protocol.message.ManifestProblem;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Keeps a region's {@link MissingStoreKeys}: the ring is outdated while the store needs a key or
+ * version that it lacks.
+ */
+public record MissingKeyTracker(Changes changes, RegionId region) {
+  /** Records the key of a skipped snapshot, and returns whether a newer ring may have it. */
+  public boolean skipped(ManifestProblem problem) {
+    if (problem.keyId().isEmpty()) {
+      return false;
+    }
+    KeyId id = problem.keyId().get();
+    int version = problem.keyVersion().orElse(1);
+    boolean lacks =
+        version <= KeyRotation.MAX_VERSIONS
+            && changes
+                .state()
+                .key(id)
+                .map(key -> mayGet(key, version))
+                .orElse(problem.code() == FailureCode.KEY_NOT_FOUND && !keys().gone().contains(id));
+    if (lacks && changes.state().key(id).isEmpty() && wasGivenUpUnread()) {
+      gone(id);
+      return false;
+    }
+    if (lacks) {
+      put(keys().with(new MissingStoreKeys.NeededKey(id, version, problem.snapshotId())));
+    }
+    return lacks;
+  }
+
+  /** Whether the ring was given up before the first rebuild could find the store's keys. */
+  private boolean wasGivenUpUnread() {
+    ClusterState state = changes.state();
+    return UnknownStore.isIn(state, region)
+        && KeyRingRecord.of(state, region).givenUpAt().isPresent()
+        && !Restore.awaitsComparison(state, region);
+  }
+
+  /**
+   * Stops listing a key as needed after a rebuild has added it. That rebuild also reads the key's
+   * snapshots.
+   */
+  void added(RegionKey key) {
+    keys()
+        .find(key.description().keyId())
+        .filter(needed -> !mayGet(key, needed.version()))
+        .ifPresent(needed -> put(keys().without(needed.keyId())));
+  }
+
+  /**
+   * Asks for a rebuild if the ring has needed keys again. The journal must have learned the ring's
+   * versions before.
+   */
+  void checked(KeyRingFindings ring) {
+    ClusterState state = changes.state();
+    for (MissingStoreKeys.NeededKey needed : keys().needed()) {
+      KeyId id = needed.keyId();
+      Optional<RegionKey> known = state.key(id);
+      UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+      if (ring.destroyed().contains(id)) {
+        put(keys().withGone(id));
+      } else if (known.filter(key -> !mayGet(key, needed.version())).isPresent()) {
+        put(keys().without(id));
+        changes.putIfChanged(unread.with(id));
+      } else if (known.isEmpty() && ring.newer().stream().anyMatch(key -> key.keyId().equals(id))) {
+        changes.putIfChanged(new UnreadSnapshots(region, unread.keys(), true));
+      }
+    }
+  }
+
+  /** Gives up all needed keys and versions. The numbers of these versions are never used again. */
+  public void giveUp(Instant now) {
+    for (MissingStoreKeys.NeededKey needed : keys().needed()) {
+      Optional<RegionKey> known = changes.state().key(needed.keyId());
+      known
+          .filter(key -> mayGet(key, needed.version()))
+          .ifPresent(key -> changes.put(key.lostUpTo(needed.version(), now)));
+      put(known.isPresent() ? keys().without(needed.keyId()) : keys().withGone(needed.keyId()));
+    }
+  }
+
+  /** Remembers a key that was given up, so that its files do not make the ring outdated again. */
+  public void gone(KeyId id) {
+    put(keys().withGone(id));
+  }
+
+  /** Whether a newer ring can have this version. The region's own keys have only one. */
+  private boolean mayGet(RegionKey key, int version) {
+    return key.description().region().equals(region)
+        && !key.isOfRegion()
+        && !key.isDestroyed()
+        && key.description().version() < version;
+  }
+
+  private MissingStoreKeys keys() {
+    return KeyRingRecord.of(changes.state(), region).storeKeys();
+  }
+
+  private void put(MissingStoreKeys keys) {
+    changes.putIfChanged(KeyRingRecord.of(changes.state(), region).withStoreKeys(keys));
+  }
+}

@@ -1,0 +1,49 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides about the targets that wait for a hub. */
+public record HubWaitDecider(DecisionContext context) implements Decider {
+  /**
+   * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.
+   */
+  public void advance(RegionId hub) {
+    state().references().waitingFor(hub).toList().forEach(target -> advance(hub, target));
+  }
+
+  private void advance(RegionId hub, TargetCopy target) {
+    Optional<TargetState> ofHub =
+        state().target(new TargetId(target.jobId(), hub)).map(TargetCopy::state);
+    if (ofHub.filter(state -> !state.isEnd()).isPresent()
+        || Restore.awaitsComparison(state(), target.region())) {
+      return;
+    }
+    List<Snapshot> disks =
+        target.snapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
+    Optional<List<Snapshot>> copy = HubRouting.copyIn(state(), hub, disks);
+    if (copy.isPresent()) {
+      TargetCopy unused = new SourceFailover(context).read(target, copy.get());
+    } else if (!HubRouting.isComing(state(), hub, disks)) {
+      lifecycle()
+          .fail(
+              target,
+              FailureCode.NOT_AT_HUB,
+              ofHub.orElse(null) instanceof TargetState.CreateFailed failed
+                  ? "the copy to hub %s has failed: %s".formatted(hub, failed.reason())
+                  : (ofHub.orElse(null) instanceof TargetState.Cancelled
+                          ? "the copy to hub %s was cancelled"
+                          : "hub %s has no usable copy")
+                      .formatted(hub));
+    }
+  }
+}

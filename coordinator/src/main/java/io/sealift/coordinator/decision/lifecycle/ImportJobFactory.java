@@ -1,0 +1,148 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.CopyRules;
+import io.sealift.coordinator.rules.DeletionRules;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
+import io.sealift.coordinator.rules.ImportPlan;
+import io.sealift.coordinator.rules.SeedImport;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.ImportRequest;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.RefusedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Creates the job of an import, with its image and snapshots. */
+record ImportJobFactory(DecisionContext context) implements Decider {
+  /**
+   * Returns the new job.
+   *
+   * @param isInScope whether the scope of the importing access key covers an image
+   */
+  CopyJobId create(
+      AccountId account, Command.SubmitImport submit, ImportPlan plan, Predicate<Image> isInScope) {
+    CopyJob job = job(account, plan);
+    jobs().accept(job, submit.request(), Optional.of(submit.request().build().digest()));
+    plan.seed().flatMap(SeedImport::replacedAtOnce).ifPresent(this::replace);
+
+    List<SnapshotId> snapshots = new ArrayList<>();
+    for (int disk = 0; disk < plan.disks().size(); disk++) {
+      snapshots.add(
+          jobs()
+              .addSnapshot(
+                  job,
+                  plan.region(),
+                  plan.attributes().name(),
+                  content(plan, disk),
+                  plan.keyReference(),
+                  Optional.empty()));
+    }
+    Image image = jobs().addImage(job, plan.target(), plan.traits(), snapshots, Optional.empty());
+    ledger()
+        .imageAdded(
+            image,
+            plan.label(),
+            plan.importedFrom(),
+            submit.accessKeyId().map(key -> new Version.Importer(key, true)));
+    long bytes = plan.disks().stream().mapToLong(ImportRequest.Disk::sizeBytes).sum();
+    jobs().addTarget(job, plan.target(), Optional.of(image.imageId()), snapshots, bytes);
+
+    TargetCopy target = state().target(new TargetId(job.jobId(), plan.region())).orElseThrow();
+    for (int disk = 0; disk < snapshots.size(); disk++) {
+      Snapshot made = state().snapshot(snapshots.get(disk)).orElseThrow();
+      changes()
+          .putIfChanged(
+              made.withBase(
+                  new DeltaBaseSelector(state()).ofImport(target, disk, made, isInScope)));
+    }
+    return job.jobId();
+  }
+
+  /**
+   * Deletes the lost image that a complete import replaces. See {@link SeedImport#replacedAtOnce}.
+   */
+  void finished(Image made) {
+    new ImageVersions(state(), made.version().nameId())
+        .images(made.version())
+        .filter(old -> old.region().equals(made.region()) && old.status() == ImageStatus.LOST)
+        .filter(this::isUnused)
+        .toList()
+        .forEach(jobs()::replace);
+  }
+
+  private boolean isUnused(Image image) {
+    try {
+      DeletionRules.requireUnused(state(), image);
+      return true;
+    } catch (RefusedException e) {
+      return false;
+    }
+  }
+
+  private CopyJob job(AccountId account, ImportPlan plan) {
+    return new CopyJob(
+        newJobId(),
+        account,
+        JobKind.IMPORT,
+        JobState.RUNNING,
+        plan.token(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        List.of(plan.region()),
+        CopyRules.DEFAULT_PRIORITY,
+        Optional.empty(),
+        now(),
+        Optional.empty(),
+        changes().cause(),
+        plan.version());
+  }
+
+  /**
+   * Describes the content of an imported disk. A seeded disk counts as a copy of the original, so
+   * each of the two can repair the other.
+   */
+  private JobFactory.SnapshotContent content(ImportPlan plan, int position) {
+    ImportRequest.Disk disk = plan.disks().get(position);
+    Optional<Snapshot> original =
+        plan.seed().flatMap(seed -> state().snapshot(seed.original().snapshots().get(position)));
+    return new JobFactory.SnapshotContent(
+        original.map(Snapshot::geometry).orElse(SnapshotGeometry.ofSize(disk.sizeBytes())),
+        disk.digest(),
+        original.map(Snapshot::sketch).orElse(disk.sketch()),
+        plan.transfer().allowsCompression() && original.map(Snapshot::compressed).orElse(true),
+        original.map(Snapshot::origin));
+  }
+
+  /**
+   * Cancels or deletes the image that a seed replaces. The replication rule forgets its copy job,
+   * so that it copies again if the import fails.
+   */
+  private void replace(Image old) {
+    Version version = Version.of(state(), old.version());
+    if (version.copyTo(old.region()).isPresent()) {
+      changes().put(version.withCopy(old.region(), Optional.empty()));
+    }
+    if (old.isBeingCreated()) {
+      lifecycle().cancel(state().target(new TargetId(old.jobId(), old.region())).orElseThrow());
+    } else {
+      jobs().replace(old);
+    }
+  }
+}

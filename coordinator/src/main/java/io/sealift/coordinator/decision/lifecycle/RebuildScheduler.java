@@ -1,0 +1,109 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.FieldRules;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
+ * rebuild. A rebuild relies on the agent's list of snapshots. A snapshot that is deleted between
+ * the agent's look at the store and the decision must still be known as garbage.
+ */
+public record RebuildScheduler(DecisionContext context) implements Decider {
+  /**
+   * Checks a request for a rebuild, and returns its region.
+   *
+   * @throws RefusedException if the caller is no administrator or the region is unknown, or with
+   *     {@code CONFLICT} if the region is being rebuilt or awaits its comparison after a restore
+   */
+  public static RegionId requireAllowed(
+      ClusterState state, AccountId caller, Command.RebuildRegion wanted) {
+    new AccountResources(state, caller).requireAdministrator();
+    RegionId region = FieldRules.region("region", wanted.region(), state.regions());
+    if (Restore.awaitsComparison(state, region)) {
+      throw RefusedException.conflict(
+          "region", "%s: %s, and that includes a rebuild".formatted(region, Restore.WAITS));
+    }
+    Optional<Operation> other = state.work().rebuild(region);
+    if (other.isPresent()) {
+      throw RefusedException.conflict(
+              "region", "another rebuild of region %s has not ended".formatted(region))
+          .remedy("wait, or run", "operation cancel", other.get().operationId());
+    }
+    return region;
+  }
+
+  public static Operation.Rebuild newRebuild(Operation.Effect effect) {
+    return new Operation.Rebuild(effect, RebuildTally.NONE, List.of(), false, List.of(), false);
+  }
+
+  /**
+   * Starts another rebuild if an earlier one has skipped snapshots because of a key that is usable
+   * now.
+   */
+  public void retryUnreadSnapshots(RegionId region) {
+    ClusterState state = state();
+    UnreadSnapshots unread = UnreadSnapshots.of(state, region);
+    if ((unread.due() || unread.keys().stream().anyMatch(key -> isUsable(state, key)))
+        && mayDelete(state, region)) {
+      changes().remove(unread.key());
+      CopyJobId id = newJobId();
+      Operation.Rebuild again = newRebuild(Operation.Effect.ADD).withAutomatic(true);
+      lifecycle()
+          .startOperation(Operation.begun(id, Account.FIRST_ADMINISTRATOR, region, again, now()));
+    }
+  }
+
+  /**
+   * Tells a running rebuild that the target's snapshots may be newer than its list of the store.
+   */
+  void finished(TargetCopy target) {
+    state()
+        .work()
+        .rebuild(target.region())
+        .ifPresent(
+            running ->
+                changes()
+                    .putIfChanged(
+                        running.withKind(
+                            ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
+  }
+
+  public static boolean isUsable(ClusterState state, KeyId key) {
+    return state.key(key).filter(known -> known.missingVersions().isEmpty()).isPresent()
+        && state.unusable(KeyReference.of(key)).isEmpty();
+  }
+
+  /**
+   * Whether files may be deleted from a region's store: not while the journal may be wrong about
+   * it.
+   */
+  public static boolean mayDelete(ClusterState state, RegionId region) {
+    return !state.work().isRebuilding(region) && !Restore.awaitsComparison(state, region);
+  }
+
+  /**
+   * Whether snapshots that the journal does not know may be deleted from a region's store. Not
+   * allowed during a rebuild. Also not allowed if the journal has no snapshot in the region at all,
+   * because the journal itself may have been lost.
+   */
+  public static boolean mayDeleteUnknown(ClusterState state, RegionId region) {
+    return mayDelete(state, region) && !state.snapshots().isEmpty(region);
+  }
+}

@@ -1,0 +1,179 @@
+package io.sealift.coordinator.decision.lifecycle;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
+import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SourceOverride;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.TransferMode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Switches an unfinished target to another source. The target keeps its finished segments, because
+ * its region has checked them against the digest.
+ */
+public record SourceFailover(DecisionContext context) implements Decider {
+  /** The most copies that are considered as a source, to bound the time of one decision. */
+  private static final int MAX_CANDIDATES = 200;
+
+  /**
+   * Continues a target from other copies of the same disks, all in one region. Returns false if it
+   * can reach none. A faulty hub is bypassed, because it must not cut off its sites.
+   */
+  public boolean switchToBest(TargetCopy target) {
+    return take(target, regions -> regions);
+  }
+
+  /**
+   * Continues a target from the next region in alphabetical order, and starts again after the last.
+   * So each region gets its turn, although none is reported as faulty. A hub is not bypassed,
+   * because the target itself may be too old, and would then keep the wrong route after its
+   * upgrade.
+   */
+  public boolean switchToNext(TargetCopy target, RegionId present) {
+    Comparator<String> inTurn =
+        Comparator.<String, Boolean>comparing(name -> name.compareTo(present.value()) < 0)
+            .thenComparing(Comparator.naturalOrder());
+    return take(
+        target,
+        regions ->
+            regions
+                .filter(region -> !region.equals(present) && hasAgent(region))
+                .filter(region -> HubRouting.isDirect(state(), region, target.region()))
+                .sorted(Comparator.comparing(RegionId::value, inTurn)));
+  }
+
+  private boolean take(TargetCopy target, UnaryOperator<Stream<RegionId>> choice) {
+    List<List<Snapshot>> copies =
+        target.snapshots().stream().map(disk -> candidates(target, disk)).toList();
+    for (RegionId region :
+        choice.apply(copies.get(0).stream().map(Snapshot::region).distinct()).toList()) {
+      List<Snapshot> sources =
+          copies.stream()
+              .flatMap(all -> all.stream().filter(copy -> copy.region().equals(region)).limit(1))
+              .toList();
+      if (sources.size() == copies.size()) {
+        // The settings may demand a more private transfer mode on the new route than on the old.
+        TransferMode setting =
+            policy().catalog().transfer(target.account(), region, target.region());
+        boolean isAllowed = target.transfer().refusalUnder(setting).isEmpty();
+        lifecycle().sourceChanged(read(isAllowed ? target : target.withTransfer(setting), sources));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns the possible sources of a disk, the best first. It prefers, in this order: a region
+   * with agents, a route that bypasses no hub, the target's own region, the oldest copy.
+   */
+  private List<Snapshot> candidates(TargetCopy target, SnapshotId id) {
+    RegionId to = target.region();
+    Snapshot disk = state().snapshot(id).orElseThrow();
+    // Only the account's own copies count, because a copy of a shared image stays in its region.
+    return state()
+        .health()
+        .copiesOf(disk, Snapshot.Status.AVAILABLE)
+        .filter(copy -> !target.reporter().distrusts(state(), copy.snapshotId()))
+        .filter(copy -> copy.prepared().isPresent() && UnusableReason.of(state(), copy).isEmpty())
+        .filter(copy -> !Restore.awaitsComparison(state(), copy.region()))
+        .filter(copy -> !roster().isLinkDown(copy.region(), to))
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Snapshot, Boolean>comparing(copy -> !hasAgent(copy.region()))
+                .thenComparing(copy -> !HubRouting.isDirect(state(), copy.region(), to))
+                .thenComparing(copy -> !copy.region().equals(to))
+                .thenComparing(Snapshot::createdAt))
+        .toList();
+  }
+
+  /** Journals the sources of a target's disks, and returns the changed target. */
+  TargetCopy read(TargetCopy target, List<Snapshot> sources) {
+    for (int i = 0; i < sources.size(); i++) {
+      Snapshot disk = state().snapshot(target.snapshots().get(i)).orElseThrow();
+      if (disk.committed().isEmpty()) {
+        changes().put(withBaseForSource(target, i, disk.copiedFrom(sources.get(i).asSource())));
+      }
+    }
+    List<SnapshotId> ids = sources.stream().map(Snapshot::snapshotId).toList();
+    SourceOverride.HubCopy copy =
+        new SourceOverride.HubCopy(
+            ids,
+            ids.stream()
+                .flatMap(id -> state().images().usingSnapshot(id).stream())
+                .distinct()
+                .sorted()
+                .toList(),
+            sources.stream().map(Snapshot::keyReference).distinct().toList());
+    TargetCopy changed =
+        target
+            .withHop(Optional.of(new SourceOverride(sources.get(0).region(), Optional.of(copy))))
+            // The earlier size was only the claim of another region.
+            .withBytesTotal(state().segments().plainBytes(ids));
+    changes().put(changed);
+    return changed;
+  }
+
+  /**
+   * Chooses the older version of a started copy again, because its new source may not be allowed to
+   * search the present one. A repair keeps the damaged disk, which has the same digest.
+   */
+  private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
+    boolean isEqual =
+        disk.base()
+            .flatMap(state()::snapshot)
+            .filter(base -> base.digest().equals(disk.digest()))
+            .isPresent();
+    return disk.prepared().isEmpty() || isEqual
+        ? disk
+        : disk.withBase(new DeltaBaseSelector(state()).ofCopy(target, position, disk));
+  }
+
+  /** Lets the running copies that have no older version use an image that was just imported. */
+  void imported(TargetCopy done) {
+    for (TargetCopy copy :
+        state()
+            .references()
+            .targetsIn(done.region())
+            .filter(
+                other -> !other.imported() && !(other.state() instanceof TargetState.Committing))
+            .toList()) {
+      boolean isChanged = false;
+      for (int i = 0; i < copy.snapshots().size(); i++) {
+        Snapshot disk = state().snapshot(copy.snapshots().get(i)).orElseThrow();
+        Snapshot based = disk.base().isEmpty() ? withBaseForSource(copy, i, disk) : disk;
+        changes().putIfChanged(based);
+        isChanged |= !based.equals(disk);
+      }
+      if (isChanged) {
+        lifecycle().sourceChanged(copy);
+      }
+    }
+  }
+
+  /** Moves the targets that read a snapshot which its repair has just replaced. */
+  void replaced(SnapshotId broken) {
+    for (TargetCopy copy : state().references().copiesOf(broken).distinct().toList()) {
+      boolean readsIt = copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);
+      if (readsIt && (copy.awaitedHub().isPresent() || !switchToBest(copy))) {
+        lifecycle()
+            .fail(
+                copy,
+                FailureCode.SOURCE_CORRUPT,
+                "source snapshot %s was damaged, and is repaired now".formatted(broken));
+      }
+    }
+  }
+}

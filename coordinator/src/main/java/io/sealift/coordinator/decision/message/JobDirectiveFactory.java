@@ -1,0 +1,103 @@
+package io.sealift.coordinator.decision.message;
+
+import io.sealift.coordinator.decision.batch.AgentRoster;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.EngineTime;
+import io.sealift.coordinator.state.AcceptedRequest;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.TargetDirective;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Builds the directives for agents from the state: whether a job's targets run, are paused or are
+ * cancelled, and at which rate.
+ */
+public final class JobDirectiveFactory {
+  private JobDirectiveFactory() {}
+
+  /**
+   * Returns the directives of one job or operation; empty if neither exists.
+   *
+   * @param time the current {@link EngineTime}
+   */
+  public static Optional<DirectiveMessage.JobDirectives> of(
+      ClusterState state, CopyJobId jobId, AgentRoster roster, Instant time) {
+    return state
+        .job(jobId)
+        .map(job -> new DirectiveMessage.JobDirectives(jobId, targets(state, job, roster, time)))
+        .or(() -> ofOperation(state, jobId));
+  }
+
+  /**
+   * Returns the jobs and operations with directives that agents no longer need. This batch removes
+   * a job's request token or archives the operation, so no task is left in Kafka.
+   */
+  public static List<CopyJobId> expired(Changes changes) {
+    return changes
+        .removed()
+        .flatMap(
+            removed -> {
+              if (removed instanceof AcceptedRequest request) {
+                return Stream.of(request.jobId());
+              }
+              return removed instanceof Operation operation
+                      && operation.state() == OperationState.CANCELLED
+                  ? Stream.of(operation.operationId())
+                  : Stream.empty();
+            })
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<DirectiveMessage.JobDirectives> ofOperation(
+      ClusterState state, CopyJobId operationId) {
+    return state
+        .operation(operationId)
+        .map(
+            operation ->
+                new DirectiveMessage.JobDirectives(
+                    operationId,
+                    Map.of(
+                        operation.region(),
+                        new TargetDirective(
+                            operation.state() == OperationState.CANCELLED
+                                ? TargetDirective.State.CANCELLED
+                                : TargetDirective.State.RUN,
+                            Optional.empty()))));
+  }
+
+  private static Map<RegionId, TargetDirective> targets(
+      ClusterState state, CopyJob job, AgentRoster roster, Instant time) {
+    Map<RegionId, TargetDirective> directives = new TreeMap<>();
+    for (TargetCopy target : state.targets(job)) {
+      int agents = roster.agents(target.region(), time);
+      Optional<Long> share =
+          job.maxBytesPerSecond().map(rate -> new RateLimit(rate).shareOf(agents));
+      directives.put(target.region(), new TargetDirective(directive(target.state()), share));
+    }
+    return directives;
+  }
+
+  private static TargetDirective.State directive(TargetState state) {
+    if (state instanceof TargetState.Cancelled || state instanceof TargetState.CreateFailed) {
+      return TargetDirective.State.CANCELLED;
+    }
+    return state instanceof TargetState.Paused
+        ? TargetDirective.State.PAUSED
+        : TargetDirective.State.RUN;
+  }
+}

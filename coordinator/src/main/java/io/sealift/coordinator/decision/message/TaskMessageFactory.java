@@ -1,0 +1,200 @@
+package io.sealift.coordinator.decision.message;
+
+import io.sealift.coordinator.decision.lifecycle.CommitBatch;
+import io.sealift.coordinator.rules.DeltaBaseSelector;
+import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
+import io.sealift.coordinator.state.RateLimit;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.protocol.message.SnapshotCheck;
+import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.TransferMode;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TransferTicket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Builds the message of a task for agents from the state, with tickets and signatures. */
+public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSigner entries) {
+  /** Returns the message of a task, or empty if its target no longer exists. */
+  public Optional<TaskMessage> of(CopyTask task) {
+    if (task.work() instanceof CopyTask.Delete delete) {
+      return Optional.of(
+          new TaskMessage.DeleteSnapshots(
+              task.head(),
+              delete.snapshots(),
+              delete.snapshots().stream()
+                  .filter(
+                      id ->
+                          state
+                              .find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id))
+                              .filter(PendingSnapshotDeletion::unfinished)
+                              .isPresent())
+                  .toList()));
+    }
+    if (task.work() instanceof CopyTask.Check check) {
+      return Optional.of(
+          new TaskMessage.VerifySnapshots(
+              task.head(), check.snapshots(), check.maxBytesPerSecond()));
+    }
+    if (task.work() instanceof CopyTask.Operate) {
+      return state.operation(task.jobId()).map(operation -> operate(task, operation));
+    }
+    Optional<TargetCopy> target =
+        state.target(task.targetId()).filter(found -> !found.state().isEnd());
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
+    if (task.work() instanceof CopyTask.Segment work) {
+      return Optional.of(copySegment(task, target.get(), work));
+    }
+
+    return Optional.of(
+        task.work() instanceof CopyTask.Commit
+            ? commit(task, target.get())
+            : prepare(task, target.get()));
+  }
+
+  private TaskMessage operate(CopyTask task, Operation operation) {
+    if (operation.kind() instanceof Operation.KeyChange change) {
+      return new TaskMessage.ChangeKey(
+          task.head(),
+          change.action(),
+          change.keyId(),
+          operation.account(),
+          change.description(),
+          change.deletionDays(),
+          change.rotationSeconds());
+    }
+
+    if (operation.kind() instanceof Operation.Rebuild rebuild) {
+      return new TaskMessage.ReadManifests(task.head(), rebuild.tally().after());
+    }
+    Operation.Verification verification = (Operation.Verification) operation.kind();
+    List<SnapshotCheck> checks =
+        verification.snapshots().stream()
+            .flatMap(id -> state.snapshot(id).stream())
+            .flatMap(disk -> disk.wholeCheck().stream())
+            .toList();
+    return new TaskMessage.VerifySnapshots(task.head(), checks, Optional.empty());
+  }
+
+  private TaskMessage prepare(CopyTask task, TargetCopy target) {
+    List<SnapshotPlan> plans = new ArrayList<>();
+    List<String> grants = new ArrayList<>();
+    long space = 0;
+    for (SnapshotId id : target.snapshots()) {
+      Snapshot snapshot = snapshot(id);
+      plans.add(snapshot.plan());
+      if (snapshot.source().isPresent()) {
+        SourceSnapshot source = snapshot.source().get();
+        grants.add(tickets.grant(task, source));
+        space += state.segments().storedBytes(source.snapshotId());
+      }
+    }
+    return new TaskMessage.PrepareTarget(
+        task.head(), target.account(), target.keyReference(), space, plans, grants);
+  }
+
+  private TaskMessage copySegment(CopyTask task, TargetCopy target, CopyTask.Segment work) {
+    Snapshot snapshot = snapshot(work.snapshotId());
+    SourceSnapshot source = snapshot.source().orElseThrow();
+    long segmentBytes = snapshot.geometry().segmentLength(work.segment());
+    CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
+    DeltaBaseSelector older = new DeltaBaseSelector(state);
+    // After a stall, the older version is left out: one of its files may have caused it. So is an
+    // image that is no longer shared.
+    Optional<SnapshotId> base =
+        target.transfer() != TransferMode.FULL && !task.hasStalled()
+            ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())
+            : Optional.empty();
+    // A base with the same digest needs no patch: only its damaged blocks are sent, in full.
+    Optional<TransferTicket.PatchBase> patched =
+        base.flatMap(state::snapshot)
+            .filter(
+                disk ->
+                    target.transfer().allowsCompression()
+                        && !disk.digest().equals(snapshot.digest()))
+            .map(
+                disk ->
+                    new TransferTicket.PatchBase(
+                        disk.snapshotId(), older.atSender(target, source, disk)));
+    return new TaskMessage.CopySegment(
+        task.head(),
+        snapshot.plan(),
+        snapshot.prepared().orElseThrow(),
+        work.segment(),
+        manifest.manifestDigest(),
+        tickets.pull(task, source, work.segment(), patched, limitedTime(task, segmentBytes)),
+        tickets.grant(task, source),
+        transfer(target, snapshot),
+        base,
+        patched.map(
+            pair ->
+                new TaskMessage.Patch(
+                    pair.atSource().isPresent(), HubRouting.isHub(state, task.region()))));
+  }
+
+  /**
+   * Returns the transfer mode. A replication rule's copy uses {@code COMPACT} instead of {@code
+   * AUTO}, because its patch serves many sites, and their links may be metered. A disk that is
+   * stored uncompressed is exempt, because compressed lengths would leak information about it.
+   */
+  private TransferMode transfer(TargetCopy target, Snapshot disk) {
+    return target.transfer() == TransferMode.AUTO
+            && disk.compressed()
+            && Version.isCopiedByRule(state, target.id())
+        ? TransferMode.COMPACT
+        : target.transfer();
+  }
+
+  private Duration limitedTime(CopyTask task, long segmentBytes) {
+    if (!RegionSettings.of(state, task.region()).calendar().equals(BandwidthCalendar.UNLIMITED)) {
+      return RateLimit.LOWEST.timeFor(segmentBytes);
+    }
+    return state
+        .job(task.jobId())
+        .flatMap(CopyJob::maxBytesPerSecond)
+        .map(rate -> new RateLimit(rate).timeFor(segmentBytes))
+        .orElse(Duration.ZERO);
+  }
+
+  private TaskMessage commit(CopyTask task, TargetCopy target) {
+    List<SnapshotCommit> commits = new ArrayList<>();
+    for (SnapshotId id : CommitBatch.of(state, target)) {
+      Snapshot snapshot = snapshot(id);
+      List<SegmentFileName> files =
+          state.segments().of(id).values().stream()
+              .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
+              .toList();
+      commits.add(
+          new SnapshotCommit(
+              snapshot.plan(),
+              snapshot.prepared().orElseThrow(),
+              files,
+              CatalogEntry.of(state, snapshot).signed(entries, snapshot.region())));
+    }
+    return new TaskMessage.CommitTarget(task.head(), commits);
+  }
+
+  private Snapshot snapshot(SnapshotId id) {
+    return state.snapshot(id).orElseThrow();
+  }
+}

@@ -1,0 +1,374 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.rules.VersionNumbering;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageProfile;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.PendingSnapshotDeletion;
+import io.sealift.coordinator.state.ResourceGroup;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SnapshotPlan;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.security.publisher.ImageStatement;
+import io.sealift.security.publisher.PublisherSignature;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
+ * the image are lost until they are found, too.
+ *
+ * <p>An agent wrote the report, so {@link CatalogEntryVerifier} must accept the entry first. Even
+ * then, nothing here changes an object of another region or account.
+ *
+ * @param notes takes one line for each image, snapshot without an image, and account
+ */
+record CatalogEntryRestorer(
+    DecisionContext context, RegionId region, CatalogEntryVerifier trust, Consumer<String> notes)
+    implements Decider {
+  /** Adds the snapshot, or returns why it must not be added. */
+  Optional<String> add(FoundSnapshot found) {
+    CatalogEntry entry;
+    try {
+      entry = CatalogEntry.parse(found.catalog());
+    } catch (MessageFormatException e) {
+      Optional<NewerReleaseException> newer = NewerReleaseException.in(e);
+      if (newer.isPresent()
+          && CatalogEntry.isSigned(found.catalog(), context.signatures(), region)) {
+        return Optional.of("its catalogue entry " + newer.get().getMessage());
+      }
+      return Optional.of(
+          "its catalogue entry cannot be read: "
+              + UntrustedText.value(String.valueOf(e.getMessage())));
+    }
+    if (isGarbage(found.snapshotId())) {
+      return Optional.of("it is being deleted");
+    }
+    if (found.keyOwner().filter(owner -> !owner.equals(entry.owner())).isPresent()) {
+      return Optional.of("its key belongs to another account than its manifest names");
+    }
+    SnapshotPlan plan = entry.plan();
+    if (!plan.snapshotId().equals(found.snapshotId())
+        || !plan.digest().equals(found.digest())
+        || !plan.geometry().equals(found.geometry())
+        || !entry.key().equals(found.key())) {
+      return Optional.of("its catalogue entry describes another snapshot than its manifest");
+    }
+    if (state()
+        .snapshot(found.snapshotId())
+        .filter(lost -> !isOwn(lost, entry, plan.digest()))
+        .isPresent()) {
+      return Optional.of("its manifest does not fit the catalogue");
+    }
+    Optional<String> doubt = trust.accept(found.catalog(), entry);
+    if (doubt.isPresent()) {
+      return doubt;
+    }
+    account(entry.owner());
+    Snapshot snapshot = snapshot(found, entry);
+    health().markIntact(snapshot);
+    entry
+        .profile()
+        .map(profile -> profile.withSnapshotId(found.snapshotId()))
+        .ifPresent(
+            profile -> {
+              group(entry.owner(), profile.resourceGroup());
+              changes().put(profile);
+            });
+    entry.image().ifPresent(image -> place(snapshot, entry, image));
+    if (state().images().usingSnapshot(snapshot.snapshotId()).isEmpty()) {
+      notes.accept(
+          "snapshot %s of account %s was added".formatted(snapshot.snapshotId(), entry.owner()));
+    }
+    return Optional.empty();
+  }
+
+  /** Creates a missing account. It is unusable until an administrator gives it an access key. */
+  void account(AccountId id) {
+    if (state().account(id).isEmpty()) {
+      changes().put(new Account(id, AccountRole.OPERATOR, List.of(), now()));
+      notes.accept(
+          "account %s was added; give it a key with: sealift account key-create %s"
+              .formatted(id, id));
+    }
+  }
+
+  private void group(AccountId owner, Optional<String> group) {
+    group
+        .filter(id -> !new AccountResources(state(), owner).hasGroup(id))
+        .ifPresent(id -> changes().put(new ResourceGroup(owner, id, id, now())));
+  }
+
+  private Snapshot snapshot(FoundSnapshot found, CatalogEntry entry) {
+    return new Snapshot(
+        found.snapshotId(),
+        region,
+        entry.owner(),
+        entry.name(),
+        entry.plan().geometry(),
+        entry.key(),
+        Snapshot.Status.AVAILABLE,
+        entry.jobId(),
+        entry.plan().source(),
+        Optional.of(found.prepared()),
+        Optional.empty(),
+        0,
+        Optional.of(found.committed()),
+        entry.createdAt(),
+        entry.origin(),
+        entry.plan().digest(),
+        entry.sketch(),
+        entry.plan().compressed(),
+        Optional.empty());
+  }
+
+  /** Puts the snapshot into its image. If that is not possible, it stays a snapshot without one. */
+  private void place(Snapshot snapshot, CatalogEntry entry, CatalogEntry.ImageDetails described) {
+    int position = described.snapshots().indexOf(snapshot.snapshotId());
+    Optional<Image> known = state().image(described.imageId());
+    if (position < 0
+        || !described.version().nameId().account().equals(entry.owner())
+        || known
+            .filter(
+                image -> !image.region().equals(region) || !image.account().equals(entry.owner()))
+            .isPresent()) {
+      return;
+    }
+    if (!endsOpenTarget(described.imageId())) {
+      return;
+    }
+    Optional<Image> finished = state().image(described.imageId()).filter(Image::isFinished);
+    if (finished.isPresent()) {
+      finished.get().snapshots().stream()
+          .skip(position)
+          .findFirst()
+          .flatMap(state()::snapshot)
+          .filter(current -> current.digest().equals(snapshot.digest()))
+          .ifPresent(current -> keepNewer(described.imageId(), current, snapshot));
+    } else if (described.disks().stream().allMatch(disk -> isFree(disk, entry))) {
+      addImage(snapshot, described);
+    }
+  }
+
+  /**
+   * Two snapshots claim the same disk of an image if one of them has repaired the other. The newer
+   * one wins.
+   */
+  private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
+    if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
+      health().replace(current.snapshotId(), found.snapshotId());
+      if (current.committed().isPresent()) {
+        notes.accept(state().image(image).orElseThrow().describe() + " has a repaired disk");
+      }
+    }
+    if (current.isLost()) {
+      lifecycle().discard(region, current.snapshotId());
+    }
+  }
+
+  /**
+   * Fails the image's unfinished target from a restored backup, because a later retry or repair may
+   * have given the image other disks. Returns false if the target is not from a backup, and keeps
+   * running.
+   */
+  private boolean endsOpenTarget(ImageId id) {
+    Optional<TargetCopy> open =
+        state()
+            .image(id)
+            .flatMap(image -> state().target(new TargetId(image.jobId(), region)))
+            .filter(target -> !target.state().isEnd());
+    if (open.isPresent() && !Restore.awaitsComparison(state(), region)) {
+      return false;
+    }
+    open.ifPresent(
+        target ->
+            new InterruptedTargets(context)
+                .end(
+                    target,
+                    Optional.empty(),
+                    FailureCode.STORE_FAILED,
+                    "a retry or a repair after the backup has made the image"));
+    return true;
+  }
+
+  private void addImage(Snapshot snapshot, CatalogEntry.ImageDetails described) {
+    for (CatalogEntry.Disk disk : described.disks()) {
+      if (state().snapshot(disk.snapshotId()).isEmpty()) {
+        changes().put(notFound(disk, snapshot));
+      }
+    }
+    group(snapshot.account(), described.attributes().resourceGroup());
+    Optional<Image> unfinished = state().image(described.imageId());
+    VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
+    boolean isNewVersion = state().names().images(version).isEmpty();
+
+    // A deleted version returns as withdrawn. Its entry's signature is still valid, so a region
+    // could otherwise make the version the latest.
+    boolean wasDeleted =
+        isNewVersion && version.number() <= NameRecord.of(state(), version.nameId()).deletedUpTo();
+    Image image =
+        new Image(
+            described.imageId(),
+            region,
+            snapshot.account(),
+            described.attributes(),
+            ImageStatus.LOST,
+            snapshot.keyReference(),
+            described.snapshots(),
+            described.jobId(),
+            described.source(),
+            described.createdAt(),
+            version);
+    health().updateImageStatus(image);
+    if (unfinished.isEmpty()) {
+      ledger().imageAdded(image, described.label(), described.importedFrom(), described.importer());
+    }
+    ledger().keepCreationTime(version, described.versionCreatedAt().orElse(described.createdAt()));
+    restoreSignatures(version, described, isNewVersion);
+    boolean isRenumbered = unfinished.isEmpty() && !version.equals(described.version());
+    if (isRenumbered) {
+      notes.accept(
+          "%s is another image now; the older one is %s%s"
+              .formatted(described.version(), version, isNewVersion ? ", and withdrawn" : ""));
+    }
+
+    if (!described.traits().equals(ImageProfile.Traits.NONE)) {
+      changes()
+          .put(new ImageProfile(image.imageId(), ImageProfile.Status.CURRENT, described.traits()));
+    }
+    if (wasDeleted || (isNewVersion && isRenumbered)) {
+      // An old image must not become the latest.
+      ledger().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
+    } else if (isNewVersion) {
+      // A region may have kept a withdrawn build under another number.
+      ledger().keepWithdrawn(version);
+    }
+    notes.accept(
+        image.describe()
+            + " was added"
+            + (wasDeleted ? "; it had been deleted, so it is withdrawn" : ""));
+  }
+
+  /**
+   * Returns the manifest's version, unless other bytes have its number now. That happens if the
+   * region was unreachable while the journal was lost.
+   */
+  private VersionId freeVersion(CatalogEntry.ImageDetails described) {
+    ImageVersions named = new ImageVersions(state(), described.version().nameId());
+    List<DiskDigest> digests = described.disks().stream().map(CatalogEntry.Disk::digest).toList();
+    boolean isTaken =
+        named
+                .images(described.version())
+                .anyMatch(image -> image.status() != ImageStatus.CREATE_FAILED)
+            && !named.hasDiskDigests(described.version(), digests);
+    Build build = described.traits().buildOf(ImageDigest.of(digests));
+    return !isTaken
+        ? described.version()
+        : named
+            .newestFirst()
+            .map(Version::id)
+            .filter(id -> named.builds(id).anyMatch(build::isSameAs))
+            .findFirst()
+            .orElseGet(() -> VersionNumbering.next(state(), named.id()));
+  }
+
+  /**
+   * Restores the publishers' signatures, and verifies each again: an adopted entry may be forged,
+   * and a signature is valid for only one version number. Also restores the status "unsigned", so
+   * that a version which its rule had refused is not released.
+   */
+  private void restoreSignatures(
+      VersionId id, CatalogEntry.ImageDetails described, boolean isNewVersion) {
+    ImageStatement statement =
+        id.statement(
+            described
+                .traits()
+                .buildOf(
+                    ImageDigest.of(
+                        described.disks().stream().map(CatalogEntry.Disk::digest).toList())));
+    described.signatures().orElse(List.of()).stream()
+        .flatMap(value -> PublisherSignature.ifValid(statement, value).stream())
+        .forEach(signature -> ledger().sign(id, signature));
+    Version version = Version.of(state(), id);
+    NameRecord name = NameRecord.of(state(), id.nameId());
+    boolean wasUnsigned = described.unsigned().orElse(false);
+    if (wasUnsigned && isNewVersion && !version.has(Version.Status.WITHDRAWN)) {
+      changes().put(version.withStatus(Version.Status.UNSIGNED));
+    } else if (!wasUnsigned
+        && described.signatures().isPresent()
+        && version.has(Version.Status.UNSIGNED)) {
+      // This copy was made after the version had got its signature.
+      changes().put(version.withStatus(name.firstStatus()));
+    }
+  }
+
+  private Snapshot notFound(CatalogEntry.Disk disk, Snapshot sibling) {
+    return new Snapshot(
+        disk.snapshotId(),
+        region,
+        sibling.account(),
+        sibling.name(),
+        disk.geometry(),
+        sibling.keyReference(),
+        Snapshot.Status.LOST,
+        sibling.jobId(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        Optional.empty(),
+        sibling.createdAt(),
+        disk.origin(),
+        disk.digest(),
+        Optional.empty(),
+        sibling.compressed(),
+        Optional.empty());
+  }
+
+  /**
+   * Whether the image may use a disk: the journal does not know its id, or knows it as this disk.
+   */
+  private boolean isFree(CatalogEntry.Disk disk, CatalogEntry entry) {
+    return !isGarbage(disk.snapshotId())
+        && state()
+            .snapshot(disk.snapshotId())
+            .filter(known -> !isOwn(known, entry, disk.digest()))
+            .isEmpty();
+  }
+
+  private boolean isOwn(Snapshot known, CatalogEntry entry, DiskDigest digest) {
+    return known.region().equals(region)
+        && known.account().equals(entry.owner())
+        && known.digest().equals(digest)
+        && known.status() != Snapshot.Status.CREATING;
+  }
+
+  private boolean isGarbage(SnapshotId id) {
+    return state().find(PendingSnapshotDeletion.key(id)).isPresent();
+  }
+}

@@ -1,0 +1,118 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.CatalogEntry;
+import io.sealift.coordinator.state.cluster.CatalogEntry.ImageDetails;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.CatalogText;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.security.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a rebuild believes a catalogue entry: a coordinator has signed it, or an
+ * administrator adopts it. Confined to the engine's thread.
+ */
+final class CatalogEntryVerifier implements Decider {
+  /**
+   * The highest version number that an unsigned entry may claim. No real name reaches it, and a
+   * forged entry still leaves nine tenths of the numbers free.
+   */
+  private static final int MAX_UNSIGNED_NUMBER = 100_000_000;
+
+  /**
+   * How far in the future an unsigned entry may be dated. The clock of the lost server may have
+   * been wrong.
+   */
+  private static final Duration MAX_AHEAD = Duration.ofDays(3_650);
+
+  private final DecisionContext context;
+  private final RegionId region;
+  private final List<String> adopt;
+  private boolean foundUnsigned;
+
+  CatalogEntryVerifier(DecisionContext context, RegionId region, Operation.Rebuild rebuild) {
+    this.context = context;
+    this.region = region;
+    this.adopt = new ArrayList<>(rebuild.adopt());
+    this.foundUnsigned = rebuild.foundUnsigned();
+  }
+
+  @Override
+  public DecisionContext context() {
+    return context;
+  }
+
+  /** Returns the entry ids that the administrator wants to adopt and that were not found yet. */
+  List<String> adopt() {
+    return adopt;
+  }
+
+  boolean adoptsAll() {
+    return adopt.contains(RecoveryApi.Rebuild.ALL);
+  }
+
+  /** Whether this rebuild has refused an entry that an administrator could adopt. */
+  boolean foundUnsigned() {
+    return foundUnsigned;
+  }
+
+  /** Returns the line of the rebuild's report that explains how to adopt unsigned entries. */
+  String advice() {
+    return Remedy.of(
+            "if you trust this region, adopt them all",
+            "rebuild",
+            "--region",
+            region,
+            "--adopt",
+            RecoveryApi.Rebuild.ALL)
+        .after("some entries are not signed: they are forged, or secrets.key was replaced");
+  }
+
+  /** Accepts the entry, or returns why it must not be believed. */
+  Optional<String> accept(CatalogText text, CatalogEntry entry) {
+    if (CatalogEntry.isSigned(text, context.signatures(), region)) {
+      return Optional.empty();
+    }
+    Optional<VersionId> version = entry.image().map(ImageDetails::version);
+    String claim =
+        "no coordinator has signed that it is %s of account %s"
+            .formatted(
+                version.map(VersionId::toString).map(UntrustedText::value).orElse("a snapshot"),
+                entry.owner());
+    if (!isPlausible(entry)) {
+      return Optional.of(claim + ", and its number or time is impossible");
+    }
+    // The id is a hash, so that the region cannot change an entry after an administrator has read
+    // about it.
+    String id =
+        "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
+    if (adopt.remove(id) || adoptsAll()) {
+      return Optional.empty();
+    }
+    foundUnsigned = true;
+    return Optional.of(
+        Remedy.of("to adopt it", "rebuild", "--region", region, "--adopt", id).after(claim));
+  }
+
+  private boolean isPlausible(CatalogEntry entry) {
+    return entry.image().stream().allMatch(image -> image.version().number() <= MAX_UNSIGNED_NUMBER)
+        && Stream.of(
+                Optional.of(entry.createdAt()),
+                entry.image().map(ImageDetails::createdAt),
+                entry.image().flatMap(ImageDetails::versionCreatedAt))
+            .flatMap(Optional::stream)
+            .allMatch(at -> !at.isBefore(Instant.EPOCH) && at.isBefore(now().plus(MAX_AHEAD)));
+  }
+}

@@ -1,0 +1,94 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.state.EndedTerms;
+import io.sealift.coordinator.state.HighestUsedVersion;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SignedPosition;
+import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteImage;
+import java.util.Optional;
+
+/**
+ * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof
+ * of a loss is a position that a coordinator or a site has seen, and that the journal lacks. The
+ * restore dates the journal later than that position, so a proof cannot be replayed.
+ */
+public record JournalLossDetector(DecisionContext context) implements Decider {
+  /**
+   * The length of a term's random id: about 50 bits. Sites send the id each minute, so it is short.
+   */
+  private static final int TERM_CHARACTERS = 10;
+
+  /**
+   * Starts the term of a new owner of the engine.
+   *
+   * @param marked the newest position that this coordinator has ever seen
+   */
+  public void startTerm(JournalPosition marked, String coordinatorId) {
+    JournalHistory before = JournalRevision.history(state());
+    if (before.lacks(marked)) {
+      suspend(
+          marked,
+          "The head office has lost decisions: Kafka's files have fewer than coordinator %s has seen, so they are damaged or old."
+              .formatted(coordinatorId));
+    }
+    String id = ids().next();
+    JournalHistory after =
+        before.inNewTerm(id.substring(Math.max(0, id.length() - TERM_CHARACTERS)));
+    changes().put(new EndedTerms(after.earlier()));
+    changes().put(new JournalRevision(after.end().term(), after.end().revision()));
+  }
+
+  /** Checks the position of a site's view, and returns whether it has proved a loss. */
+  public boolean checkPosition(RegionId region, SignedPosition seen) {
+    boolean isProof =
+        JournalRevision.history(state()).lacks(seen.position())
+            && context
+                .signatures()
+                .verifies(SignedPosition.PURPOSE, seen.position().text(), seen.signature());
+    if (isProof) {
+      suspend(
+          seen.position(),
+          "The head office has lost decisions: region %s has seen some that are missing, for example because the head office's VM was rolled back."
+              .formatted(region));
+    }
+    return isProof;
+  }
+
+  private void suspend(JournalPosition lost, String reason) {
+    PostRestoreRecords mark = new PostRestoreRecords();
+    state().entities().forEach((key, entity) -> mark.read(key, Optional.of(entity)));
+    mark.suspension(Restore.timeAfter(lost.journal(), now()), Optional.of(reason))
+        .forEach(
+            (key, entity) -> entity.ifPresentOrElse(changes()::put, () -> changes().remove(key)));
+  }
+
+  /**
+   * Keeps a version number from being used again, if a coordinator has signed the entry that names
+   * it.
+   */
+  public void numberSeen(ReportMessage.NumberSeen report) {
+    if (!state().work().isRebuilding(report.region())
+        || !new SignedImage(report.entry(), report.signature()).isSignedBy(context.signatures())) {
+      return;
+    }
+    SiteImage.parse(report.entry())
+        .map(
+            entry ->
+                new HighestUsedVersion(
+                    new ImageNameId(entry.image().owner(), entry.image().name()),
+                    entry.highestNumber()))
+        .filter(used -> used.number() > HighestUsedVersion.of(state(), used.id()))
+        .filter(used -> used.number() > new ImageVersions(state(), used.id()).highestNumber())
+        .ifPresent(changes()::put);
+  }
+}

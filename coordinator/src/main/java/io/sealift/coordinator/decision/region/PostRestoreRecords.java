@@ -1,0 +1,132 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.HighestUsedVersion;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.JoinTokens;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.OperationState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Computes the records that follow a backup in a restored journal. They are written in the same
+ * transaction, so no coordinator ever sees the backup without them.
+ *
+ * <p>The records mark the journal, suspend all access keys, shares and added regions, and take back
+ * all work that agents had. Confined to one thread.
+ */
+public final class PostRestoreRecords {
+  private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
+
+  /** A partial state with only the records from which the journal's start time is computed. */
+  private final ClusterState beginnings = new ClusterState();
+
+  private final Map<String, Entity> affected = new TreeMap<>();
+  private int highestVersion;
+
+  /** Takes each record of the backup in order. An empty entity is a tombstone. */
+  public void read(String key, Optional<Entity> entity) {
+    if (entity.orElse(null) instanceof Image image) {
+      highestVersion = Math.max(highestVersion, image.version().number());
+    } else if (entity.orElse(null) instanceof NameRecord named) {
+      highestVersion = Math.max(highestVersion, named.deletedUpTo());
+    } else if (entity.orElse(null) instanceof HighestUsedVersion used) {
+      highestVersion = Math.max(highestVersion, used.number());
+    }
+    if (List.of(Restore.KEY, FinishedRestore.KEY, ADMINISTRATOR).contains(key)) {
+      beginnings.apply(key, entity.orElse(null));
+    }
+    affected.remove(key);
+    entity.filter(PostRestoreRecords::isAffected).ifPresent(found -> affected.put(key, found));
+  }
+
+  private static boolean isAffected(Entity entity) {
+    return entity instanceof Account
+        || entity instanceof CopyTask
+        || entity instanceof JoinTokens
+        || (entity instanceof Region region && region.status() == Region.Status.ADDED)
+        || entity instanceof Share
+        || (entity instanceof Operation operation && operation.state() == OperationState.RUNNING);
+  }
+
+  /**
+   * Returns the records in order. An empty value is a tombstone.
+   *
+   * @param administratorKey a new key, which is the only one that works after the restore
+   */
+  public Map<String, Optional<Entity>> records(StoredAccessKey administratorKey, Instant now) {
+    Map<String, Optional<Entity>> records =
+        suspension(Restore.timeAfter(JournalRevision.journal(beginnings), now), Optional.empty());
+    Account administrator =
+        records
+            .getOrDefault(ADMINISTRATOR, Optional.empty())
+            .map(Account.class::cast)
+            .orElse(
+                new Account(
+                    Account.FIRST_ADMINISTRATOR, AccountRole.ADMINISTRATOR, List.of(), now));
+    List<StoredAccessKey> keys = new ArrayList<>(administrator.accessKeys());
+    keys.add(administratorKey);
+    records.put(ADMINISTRATOR, Optional.of(administrator.withAccessKeys(keys)));
+    return records;
+  }
+
+  /**
+   * Returns the records that mark the restore and suspend all rights. Unlike {@link #records}, it
+   * adds no administrator key, so that no access key works.
+   */
+  Map<String, Optional<Entity>> suspension(Instant now, Optional<String> loss) {
+    Map<String, Optional<Entity>> records = new LinkedHashMap<>();
+    Consumer<Entity> put = entity -> records.put(entity.key(), Optional.of(entity));
+    put.accept(new Restore(now, List.of(), false, highestVersion, loss));
+
+    for (Entity entity : affected.values()) {
+      if (entity instanceof Account account) {
+        suspend(account, put);
+      } else if (entity instanceof Share share) {
+        put.accept(new SuspendedRight.SuspendedShare(share));
+        records.put(share.key(), Optional.empty());
+      } else if (entity instanceof Region region) {
+        put.accept(new SuspendedRight.SuspendedRegion(region.region()));
+      } else if (entity instanceof JoinTokens tokens) {
+        put.accept(tokens.voided());
+      } else if (entity instanceof Operation operation) {
+        put.accept(
+            operation.failed("the cluster was restored from a backup; check the result", now));
+      } else {
+        records.put(entity.key(), Optional.empty());
+      }
+    }
+    return records;
+  }
+
+  private static void suspend(Account account, Consumer<Entity> put) {
+    List<StoredAccessKey> keys = new ArrayList<>();
+    for (StoredAccessKey key : account.accessKeys()) {
+      if (key.enabled()) {
+        put.accept(new SuspendedRight.AccessKey(account.accountId(), key.id()));
+      }
+      keys.add(key.withEnabled(false));
+    }
+
+    put.accept(account.withAccessKeys(keys));
+  }
+}

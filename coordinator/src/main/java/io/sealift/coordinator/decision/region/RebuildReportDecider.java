@@ -1,0 +1,125 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.scrub.ScrubScheduler;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.JournalRevision;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RebuildTally;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnreadSnapshots;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.RecoveryApi;
+import io.sealift.protocol.message.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.ReportMessage.ManifestsRead;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Decides the reports of a rebuild. An agent lists its store in the order of the snapshots' ids. So
+ * each page covers a range of ids, and a snapshot of that range that it does not name is gone.
+ */
+public record RebuildReportDecider(DecisionContext context) implements Decider {
+  /** Compares one page. A repeated page changes nothing, and a page after a gap is ignored. */
+  public void page(ManifestPage page, Optional<Operation> asked) {
+    Optional<Operation> operation = asked.filter(found -> continues(found, page.after()));
+    if (operation.isEmpty()) {
+      changes().countFenced();
+      return;
+    }
+    compare(operation.get(), comparison -> comparison.page(page));
+  }
+
+  /** Ends the operation after the last page. If a page is missing, the task runs again. */
+  public void read(ManifestsRead read, Optional<Operation> asked) {
+    Optional<CopyTask> task = state().task(read.head().taskId());
+    if (asked.filter(found -> continues(found, read.last())).isEmpty() || task.isEmpty()) {
+      changes().countFenced();
+      return;
+    }
+    Operation ended = compare(asked.get(), StoreComparison::end);
+    Operation.Rebuild rebuild = (Operation.Rebuild) ended.kind();
+    List<String> unused =
+        rebuild.adopt().stream().filter(id -> !id.equals(RecoveryApi.Rebuild.ALL)).toList();
+    changes()
+        .put(
+            unused.isEmpty()
+                ? ended.succeeded(words(rebuild), now())
+                : ended.failed(
+                    "no unsigned entry %s can be adopted: it has changed, or is in the catalogue already; %s"
+                        .formatted(String.join(", ", unused), words(rebuild)),
+                    now()));
+    changes().remove(task.get().key());
+    if (rebuild.effect() == Operation.Effect.ADD
+        && (rebuild.tally().added() > 0 || Restore.awaitsComparison(state(), ended.region()))) {
+      // The journal may have forgotten damage, and a rebuild reads no blocks.
+      new ScrubScheduler(context).startNow(ended.region());
+    }
+    new RestoreDecider(context).compared(ended);
+  }
+
+  /** Whether this is a rebuild that has already compared all snapshots up to this one. */
+  private static boolean continues(Operation operation, Optional<SnapshotId> last) {
+    return operation.kind() instanceof Operation.Rebuild rebuild
+        && last.filter(rebuild.tally()::isNew).isEmpty();
+  }
+
+  /**
+   * Runs one step of the comparison, and saves its progress. A dry run makes the same decisions,
+   * and keeps only their report.
+   */
+  private Operation compare(Operation operation, Consumer<StoreComparison> step) {
+    Operation.Rebuild rebuild = (Operation.Rebuild) operation.kind();
+    Changes.Savepoint before = changes().savepoint();
+    StoreComparison comparison = new StoreComparison(context, operation);
+    step.accept(comparison);
+    if (rebuild.effect() == Operation.Effect.TELL) {
+      changes().undo(before);
+    } else if ((comparison.tally().added() > rebuild.tally().added()
+            || awaitsKey(operation.region()))
+        && !rebuild.automatic()
+        && Restore.of(state()).isEmpty()) {
+      // An administrator must confirm the rebuild like a restore, because manifests do not record
+      // which versions were pinned or withdrawn.
+      changes()
+          .put(
+              new Restore(
+                  Restore.timeAfter(JournalRevision.journal(state()), now()),
+                  state().regions().stream().sorted().toList(),
+                  false,
+                  FinishedRestore.highestVersion(state()),
+                  Optional.empty()));
+    }
+    Operation further = operation.withKind(comparison.progress());
+    changes().putIfChanged(further);
+    return further;
+  }
+
+  /**
+   * Whether the region's store has snapshots of a lost journal that can be added only when their
+   * keys are usable again.
+   */
+  private boolean awaitsKey(RegionId region) {
+    return UnknownStore.isIn(state(), region)
+        && !UnreadSnapshots.of(state(), region).keys().isEmpty();
+  }
+
+  private static String words(Operation.Rebuild rebuild) {
+    RebuildTally tally = rebuild.tally();
+    return "%ssnapshots: %d added, %d known, %d lost, %d skipped; keys: %d added%s"
+        .formatted(
+            rebuild.effect() == Operation.Effect.ADD ? "" : "dry run, nothing was changed; ",
+            tally.added(),
+            tally.known(),
+            tally.lost().count(),
+            tally.leftAlone(),
+            tally.keys(),
+            tally.unlisted() == 0 ? "" : "; %d lines are not shown".formatted(tally.unlisted()));
+  }
+}

@@ -1,0 +1,213 @@
+package io.sealift.coordinator.decision.region;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.key.KeyCommands;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.RebuildScheduler;
+import io.sealift.coordinator.decision.lifecycle.RevocationLog;
+import io.sealift.coordinator.rules.AccessKeyResources;
+import io.sealift.coordinator.rules.AccountResources;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.FinishedRestore;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.TextSanitizer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides the two steps after the restore of a backup. Each region is compared with its store and
+ * key ring automatically. An administrator confirms the access keys and shares.
+ */
+public record RestoreDecider(DecisionContext context) implements Decider {
+  private static final Duration RETRY = Duration.ofSeconds(30);
+
+  /** Starts the region's comparison if it is due. The region must have an agent. */
+  public void compare(RegionId region) {
+    if (!Restore.awaitsComparison(state(), region)) {
+      return;
+    }
+    CopyJobId id = Restore.of(state()).orElseThrow().comparisonOf(region);
+    Optional<Operation> before = state().operation(id);
+    // Uses the absolute difference, so that a clock that was set back does not block the region.
+    boolean due =
+        before.isEmpty()
+            || before
+                .get()
+                .endedAt()
+                .filter(ended -> Duration.between(ended, now()).abs().compareTo(RETRY) > 0)
+                .isPresent();
+    if (due) {
+      lifecycle()
+          .startOperation(
+              Operation.begun(
+                  id,
+                  Account.FIRST_ADMINISTRATOR,
+                  region,
+                  before
+                      .map(Operation::kind)
+                      .orElse(RebuildScheduler.newRebuild(Operation.Effect.ADD)),
+                  now()));
+    }
+  }
+
+  /** Lets the region work again, if this finished rebuild was its comparison. */
+  void compared(Operation rebuild) {
+    RegionId region = rebuild.region();
+    if (Restore.awaitsComparison(state(), region)) {
+      keepOrEnd(Restore.of(state()).orElseThrow().plusCompared(region));
+      postponeDeletions(region);
+      changes().emit(events().compared(rebuild));
+      state().references().targetsIn(region).toList().forEach(this::resume);
+    }
+  }
+
+  private void resume(TargetCopy target) {
+    rights()
+        .missingRight(target)
+        .ifPresentOrElse(
+            loss -> lifecycle().fail(target, loss.code(), loss.reason()),
+            () -> lifecycle().restart(target));
+  }
+
+  /**
+   * Gives back all suspended rights, except the named ones. Returns the time of the restore. A
+   * repetition changes nothing, and returns the present time.
+   *
+   * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if an
+   *     excepted right is unknown, or with {@code CONFLICT} if a repetition excepts a right that is
+   *     not withdrawn
+   */
+  public String confirm(AccountId caller, Command.ConfirmRestore command) {
+    new AccountResources(state(), caller).requireAdministrator();
+    Optional<Instant> since = UnconfirmedImageName.waitingSince(state());
+    if (since.isEmpty()) {
+      command.except().forEach(new WithdrawnRights(state())::require);
+      return now().toString();
+    }
+    List<SuspendedRight> rights = SuspendedRight.all(state());
+    requireKnown(command.except(), rights);
+    Set<String> except = Set.copyOf(command.except());
+    List<Entity> weakened = new ArrayList<>();
+    List<RegionId> removed = new ArrayList<>();
+    boolean onlyRegions = command.onlyRegions().orElse(false);
+    for (SuspendedRight right : rights) {
+      if (onlyRegions && !(right instanceof SuspendedRight.SuspendedRegion)) {
+        continue;
+      }
+      changes().remove(right.key());
+      if (right instanceof SuspendedRight.SuspendedRegion site) {
+        if (except.contains(site.name())) {
+          removed.add(site.region());
+        }
+      } else if (except.contains(right.name())) {
+        state().account(right.account()).ifPresent(weakened::add);
+        if (right instanceof SuspendedRight.SuspendedShare held) {
+          new RevocationLog(context).share(held.share());
+        } else {
+          new RevocationLog(context).accessKey(right.name(), true);
+          new AccessKeyResources(state(), right.account(), right.name())
+              .distrustedVersions()
+              .forEach(changes()::put);
+        }
+      } else {
+        giveBack(right);
+      }
+    }
+    removed.forEach(
+        region -> new RegionDecider(context).remove(Region.active(state(), region).orElseThrow()));
+    if (onlyRegions) {
+      return since.get().toString();
+    }
+    rights().failUnauthorized(lifecycle(), weakened);
+    List.copyOf(state().byPrefix(UnconfirmedImageName.KIND).keySet()).forEach(changes()::remove);
+    Restore.of(state())
+        .filter(restore -> !restore.confirmed())
+        .ifPresent(
+            restore -> {
+              keepOrEnd(restore.withConfirmed(true));
+              restore.compared().forEach(this::postponeDeletions);
+            });
+    changes().emit(events().confirmed(caller));
+    return since.get().toString();
+  }
+
+  /**
+   * Refuses an entry of {@code except} that is neither suspended, nor withdrawn by a site's proof.
+   */
+  private void requireKnown(List<String> except, List<SuspendedRight> rights) {
+    Set<String> unknown = new TreeSet<>(except);
+    rights.forEach(right -> unknown.remove(right.name()));
+    for (Revocations list : Revocations.all(state())) {
+      for (Revocations.Entry proved : list.recovered(state()).toList()) {
+        // The administrator's own decision counts even if the proof turns out to be outdated.
+        if (unknown.remove(proved.recovery().orElseThrow().subject())) {
+          new RevocationLog(context).renew(list.name(), proved);
+        }
+      }
+    }
+    // The first step of this confirmation may have removed a region, and with it its keys.
+    unknown.removeIf(new WithdrawnRights(state())::isWithdrawn);
+    if (!unknown.isEmpty()) {
+      throw RefusedException.notFound(
+          "except",
+          "no access key, share or region \"%s\" is suspended"
+              .formatted(TextSanitizer.of(unknown.iterator().next())));
+    }
+  }
+
+  private void giveBack(SuspendedRight right) {
+    if (right instanceof SuspendedRight.SuspendedShare held) {
+      if (state().find(held.share().key()).isEmpty()) {
+        changes().put(held.share());
+        changes().renewRights(held.share());
+      }
+    } else {
+      Account account = state().account(right.account()).orElseThrow();
+      changes().put(account.withKeyEnabled(right.name(), true));
+    }
+  }
+
+  /**
+   * Postpones scheduled key deletions to at least the shortest waiting period from now. The backup
+   * may contain a deletion that was cancelled later, so owners need time to cancel it again.
+   */
+  private void postponeDeletions(RegionId region) {
+    if (Restore.isUnconfirmed(state())) {
+      return;
+    }
+    Instant earliest = now().plus(Duration.ofDays(KeyCommands.LEAST_DELETION_DAYS));
+    for (RegionKey key : List.copyOf(state().references().keysIn(region))) {
+      if (!key.isDestroyed() && !state().work().isChanging(key.description().keyId())) {
+        changes().putIfChanged(key.described(key.description().notDeletedBefore(earliest)));
+      }
+    }
+  }
+
+  void keepOrEnd(Restore restore) {
+    if (restore.confirmed() && restore.compared().containsAll(state().regions())) {
+      changes().remove(Restore.KEY);
+      changes()
+          .put(new FinishedRestore(restore.at(), restore.compared(), restore.highestVersion()));
+    } else {
+      changes().put(restore);
+    }
+  }
+}

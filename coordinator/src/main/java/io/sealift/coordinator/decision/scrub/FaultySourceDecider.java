@@ -1,0 +1,134 @@
+package io.sealift.coordinator.decision.scrub;
+
+import io.sealift.coordinator.command.HealthCommand;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.CommitBatch;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.SourceFailover;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.DigestMismatch;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.model.AccountId;
+import io.sealift.model.FailureCode;
+import io.sealift.model.SnapshotId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides what follows when a target or a reader says that a region has sent wrong bytes. */
+public record FaultySourceDecider(DecisionContext context) implements Decider {
+  /**
+   * The most mismatch reports for each snapshot and account, because an account can create any
+   * number of access keys. The oldest report is evicted, and its reporter can repeat it.
+   */
+  static final int MAX_REPORTS = 1_000;
+
+  /**
+   * How often a task that needs an upgrade is tried before its source changes. Each change adds one
+   * try, because the target's own agent may be the outdated one, for months.
+   */
+  private static final int FEWEST_TRIES = 4;
+
+  private static final int MOST_TRIES = 12;
+
+  /** Continues a copy from another source after its task has failed, or ends it. */
+  public void failed(TargetCopy target, CopyTask task, FailureCode code, String reason) {
+    List<Snapshot> sources = sources(target, task);
+    int segment = task.work() instanceof CopyTask.Segment work ? work.segment() : 0;
+    sources.forEach(source -> checks().suspect(source.region(), source.snapshotId(), segment));
+    if (sources.isEmpty() || !code.blamesSource()) {
+      lifecycle().fail(target, code, reason);
+      return;
+    }
+    if (!reportAndFailOver(target, task)) {
+      Snapshot faulty = sources.get(0);
+      lifecycle()
+          .fail(
+              target,
+              code,
+              "region %s cannot send %s correctly, and no other copy is within reach: %s"
+                  .formatted(faulty.region(), name(target, faulty), reason));
+    }
+  }
+
+  /**
+   * Reports the sources of a task as faulty. Returns whether its target continues from other ones.
+   */
+  public boolean reportAndFailOver(TargetCopy target, CopyTask task) {
+    sources(target, task).forEach(source -> record(source, target.reporter()));
+    return new SourceFailover(context).switchToBest(target);
+  }
+
+  /**
+   * Tries another source for a task that needs an upgrade, and reports no source as faulty.
+   * Otherwise a source could hold a copy up by a claim to be newer. Returns whether the source has
+   * changed.
+   */
+  public boolean tryNextSource(CopyTask task) {
+    Optional<TargetCopy> target =
+        state().target(task.targetId()).filter(open -> !open.state().isEnd());
+    if (target.isEmpty()
+        || task.dispatch() < Math.min(MOST_TRIES, FEWEST_TRIES + target.get().failedAttempts())
+        || !(task.work() instanceof CopyTask.Segment || task.work() instanceof CopyTask.Prepare)) {
+      return false;
+    }
+    List<Snapshot> sources = sources(target.get(), task);
+    return !sources.isEmpty()
+        && new SourceFailover(context)
+            .switchToNext(target.get().withFailedAttempt(), sources.get(0).region());
+  }
+
+  private List<Snapshot> sources(TargetCopy target, CopyTask task) {
+    List<SnapshotId> disks =
+        task.work() instanceof CopyTask.Segment work
+            ? List.of(work.snapshotId())
+            : CommitBatch.of(state(), target);
+    return disks.stream()
+        .flatMap(id -> state().snapshot(id).flatMap(Snapshot::source).stream())
+        .flatMap(source -> state().snapshot(source.snapshotId()).stream())
+        .toList();
+  }
+
+  /**
+   * Describes the source for a message. Names its image only if the target's account may see it.
+   */
+  private String name(TargetCopy target, Snapshot source) {
+    return state()
+        .imagesOf(source.snapshotId())
+        .filter(image -> state().images().relation(target.account(), image).isPresent())
+        .findFirst()
+        .map(image -> "%s (%s)".formatted(image.version(), image.imageId()))
+        .orElse("snapshot " + source.snapshotId());
+  }
+
+  /** Records a reader's report. The API has checked that the access key may read the snapshot. */
+  public String reported(AccountId account, HealthCommand.ReportMismatch report) {
+    DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
+    state()
+        .snapshot(report.snapshotId())
+        .filter(source -> !reporter.distrusts(state(), source.snapshotId()))
+        .ifPresent(
+            source -> {
+              record(source, reporter);
+              checks().suspect(source);
+            });
+    return report.snapshotId().value();
+  }
+
+  private void record(Snapshot source, DigestMismatch.Reporter reporter) {
+    if (reporter.distrusts(state(), source.snapshotId())) {
+      return;
+    }
+    DigestMismatch.of(state(), source.snapshotId()).stream()
+        .filter(other -> other.reporter().account().equals(reporter.account()))
+        .sorted(Comparator.comparing(DigestMismatch::since).reversed())
+        .skip(MAX_REPORTS - 1)
+        .forEach(oldest -> changes().remove(oldest.key()));
+    changes().put(new DigestMismatch(source.snapshotId(), reporter, now()));
+  }
+
+  private SnapshotChecks checks() {
+    return new SnapshotChecks(context);
+  }
+}

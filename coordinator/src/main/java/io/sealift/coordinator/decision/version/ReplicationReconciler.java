@@ -1,0 +1,279 @@
+package io.sealift.coordinator.decision.version;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.ImageRemoval;
+import io.sealift.coordinator.decision.lifecycle.SourceFailover;
+import io.sealift.coordinator.rules.AwaitedRegions;
+import io.sealift.coordinator.rules.HoldRules;
+import io.sealift.coordinator.rules.ReplicationPlanner;
+import io.sealift.coordinator.rules.ReplicationPlanner.Present;
+import io.sealift.coordinator.rules.ReplicationPlanner.ReadyToStart;
+import io.sealift.coordinator.rules.ReplicationPlanner.ReplicaStatus;
+import io.sealift.coordinator.rules.ReplicationPlanner.Running;
+import io.sealift.coordinator.rules.ReplicationRetryRules;
+import io.sealift.coordinator.rules.RetainedVersions;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SourceOverride;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnconfirmedImageName;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.model.RequestToken;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Compares the versions that a replication rule wants with the images that exist, and then
+ * releases, copies and deletes. Like a Kubernetes controller it is level-triggered: it reads only
+ * the state, so it cannot miss an event, and it changes nothing once the state matches the rule.
+ */
+public record ReplicationReconciler(DecisionContext context) implements Decider {
+  /**
+   * The pause while a name waits for something outside of it: an agent, a key, a share or the time.
+   */
+  public static final Duration PAUSE = Duration.ofSeconds(3);
+
+  private static final int DELETED_AT_ONCE = 50;
+
+  /**
+   * Applies the name's replication rule once. Returns the delay until the next run, or empty if
+   * none is needed until the name changes.
+   */
+  public Optional<Duration> reconcile(ImageNameId id) {
+    ImageVersions named = new ImageVersions(state(), id);
+    if (named.rule().isEmpty()) {
+      return Optional.empty();
+    }
+    ReplicationRule rule = named.rule().get();
+    ReplicationPlanner copies =
+        new ReplicationPlanner(
+            named, rule, policy().catalog(), this::hasAgent, roster()::isLinkDown, now());
+    ReleaseDecider releases = new ReleaseDecider(context, named);
+    noteLongAbsences(rule);
+    boolean moves = true;
+    while (moves) {
+      moves = releases.advance(copies);
+    }
+    RetainedVersions kept = RetainedVersions.of(named, rule);
+    List<Image> running =
+        named
+            .newestFirst()
+            .flatMap(version -> named.images(version.id()))
+            .filter(image -> image.isBeingCreated() && image.source().isPresent())
+            .toList();
+    boolean waits = UnconfirmedImageName.isHeld(state(), named.id());
+    for (RegionId region : state().regions()) {
+      waits |=
+          fill(
+              copies,
+              kept.wanted().stream().filter(version -> kept.wants(version, region)).toList(),
+              region,
+              running.stream().filter(image -> image.region().equals(region)).toList());
+    }
+    Optional<Duration> retention = retain(named, rule, kept);
+    return waits ? Optional.of(PAUSE) : retention;
+  }
+
+  /**
+   * Journals each absence that has reached the rule's maximum wait. Otherwise a release would be
+   * late, because the journal's last clock reading can be minutes old.
+   */
+  private void noteLongAbsences(ReplicationRule rule) {
+    AwaitedRegions.of(state(), rule).stream()
+        .flatMap(region -> RegionAbsence.onRouteTo(state(), region))
+        .map(absence -> absence.notedAt(engineTime()))
+        .filter(absence -> absence.notedSeconds() >= rule.maxWaitSeconds().orElse(Long.MAX_VALUE))
+        .toList()
+        .forEach(changes()::putIfChanged);
+  }
+
+  /**
+   * Starts the region's next copy. A region has one at a time. Returns whether it lacks a version.
+   */
+  private boolean fill(
+      ReplicationPlanner copies, List<VersionId> wanted, RegionId region, List<Image> running) {
+    if (Restore.awaitsComparison(state(), region)) {
+      return !wanted.isEmpty();
+    }
+    boolean lacks = false;
+    Optional<VersionId> next = Optional.empty();
+    for (VersionId version : wanted) {
+      ReplicaStatus step = copies.status(version, region);
+      if (step instanceof Present) {
+        record(version, region, Optional.empty());
+        continue;
+      }
+      lacks = true;
+      if (step instanceof ReadyToStart || step instanceof Running) {
+        next = Optional.of(version);
+        break;
+      }
+    }
+    boolean isBusy = false;
+    for (Image image : running) {
+      TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
+      // A slow region finishes an expired version, and then needs only the changes to the newest.
+      boolean isNeeded =
+          wanted.contains(image.version())
+              || RetainedVersions.advancesRegion(copies.named(), image)
+              || !HoldRules.needing(state(), image).isEmpty();
+      if (isOfRule(image) && (!isNeeded || isStuck(copies, image, target, next))) {
+        record(image.version(), region, Optional.empty());
+        lifecycle().cancel(target);
+      } else {
+        isBusy = true;
+        leaveAbsentSource(copies, image, target);
+      }
+    }
+    if (!isBusy && hasAgent(region)) {
+      next.ifPresent(version -> start(copies, version, region));
+    }
+    return lacks;
+  }
+
+  /** Continues a copy from another region, with the segments that it has. */
+  private void leaveAbsentSource(ReplicationPlanner copies, Image image, TargetCopy target) {
+    if (isOfRule(image)
+        && hasAbsentSource(image, target)
+        && copies.sources(image.version(), image.region()).stream()
+            .anyMatch(
+                source ->
+                    !roster().isLinkDown(source.region(), image.region())
+                        && !target.reporter().distrusts(state(), source))) {
+      new SourceFailover(context).switchToBest(target);
+    }
+  }
+
+  private boolean hasAbsentSource(Image image, TargetCopy target) {
+    RegionId source =
+        target.hop().map(SourceOverride::via).orElse(image.source().orElseThrow().region());
+    return RegionAbsence.of(state(), source).isPresent();
+  }
+
+  private boolean isOfRule(Image image) {
+    return Version.of(state(), image.version())
+        .copyTo(image.region())
+        .filter(copy -> copy.jobId().equals(image.jobId()))
+        .isPresent();
+  }
+
+  /**
+   * Whether a copy should be cancelled in favour of another version or source. Only a copy that has
+   * stored nothing is, so no work is lost.
+   */
+  private boolean isStuck(
+      ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {
+    List<Image> sources = copies.sources(image.version(), image.region());
+    boolean hasOtherSource =
+        !sources.isEmpty()
+            && sources.stream()
+                .map(Image::region)
+                .noneMatch(image.source().orElseThrow().region()::equals)
+            && state().work().tasksOf(target.id()).stream().anyMatch(CopyTask::isBlocked);
+    return state().segments().plainBytes(target.snapshots()) == 0
+        && !(target.state() instanceof TargetState.Paused)
+        && (hasOtherSource
+            || (!next.equals(Optional.of(image.version()))
+                && (!hasAgent(image.region()) || hasAbsentSource(image, target))));
+  }
+
+  private void start(ReplicationPlanner copies, VersionId version, RegionId region) {
+    if (copies.status(version, region) instanceof ReadyToStart start) {
+      RequestToken token = new RequestToken("rule-" + ids().next());
+      CopyJob job = jobs().copy(version.nameId().account(), start.plan().withToken(token), token);
+      record(version, region, Optional.of(new Version.Copy(region, job.jobId(), start.tries())));
+    }
+  }
+
+  private void record(VersionId id, RegionId region, Optional<Version.Copy> copy) {
+    Version version = Version.of(state(), id);
+    if (!version.copyTo(region).equals(copy)) {
+      changes().put(version.withCopy(region, copy));
+    }
+  }
+
+  /**
+   * Starts a copy again that a user has cancelled, if the rule still wants it. Can be repeated.
+   *
+   * @param only the region that the user has named
+   * @return the job that makes or has made the copy, or the old one if the copy must wait. Empty if
+   *     no rule wants the copy
+   */
+  public Optional<CopyJobId> retry(CopyJob job, Optional<RegionId> only) {
+    RegionId region = job.targets().get(0);
+    if (only.filter(named -> !named.equals(region)).isPresent()
+        || !ReplicationRetryRules.isWanted(state(), job)) {
+      return Optional.empty();
+    }
+    VersionId version = job.imageVersion().orElseThrow();
+    if (ReplicationRetryRules.isAwaited(state(), version, region)) {
+      record(version, region, Optional.empty());
+      Optional<Duration> unused = reconcile(version.nameId());
+    }
+    return Optional.of(
+        new ImageVersions(state(), version.nameId())
+            .in(version, region)
+            .filter(image -> !ImageVersions.isFailedOrLost(image))
+            .map(Image::jobId)
+            .filter(id -> state().job(id).isPresent())
+            .orElse(job.jobId()));
+  }
+
+  /**
+   * Deletes expired versions after their grace period, which counts in the engine's time. A restore
+   * may have lost pins, so each grace period starts again with its confirmation.
+   */
+  private Optional<Duration> retain(
+      ImageVersions named, ReplicationRule rule, RetainedVersions kept) {
+    boolean isHeld = UnconfirmedImageName.isHeld(state(), named.id());
+    List<Duration> pauses = new ArrayList<>();
+    List<Image> due = new ArrayList<>();
+    for (Version version : named.newestFirst().toList()) {
+      Map<RegionId, Instant> expiredAt = new HashMap<>();
+      for (Image image :
+          named.images(version.id()).filter(each -> !isHeld && kept.isExpired(each)).toList()) {
+        Instant since =
+            Optional.ofNullable(version.expiredAt().get(image.region()))
+                .filter(engineTime()::isAfter)
+                .orElse(engineTime());
+        expiredAt.put(image.region(), since);
+        Instant end = since.plusSeconds(rule.graceSeconds());
+        if (end.isAfter(engineTime())) {
+          pauses.add(Duration.between(engineTime(), end));
+        } else if (!RetainedVersions.isNewestOfRegion(named, image)) {
+          due.add(image);
+        }
+      }
+      if (!expiredAt.equals(version.expiredAt())) {
+        changes().put(version.withExpiredAt(expiredAt));
+      }
+    }
+    due.stream()
+        .filter(image -> RetainedVersions.protection(named, image).isEmpty())
+        .limit(DELETED_AT_ONCE)
+        .toList()
+        .forEach(
+            image ->
+                new ImageRemoval(context).delete(image, CatalogCommand.SnapshotRetention.DELETE));
+    return due.isEmpty() ? pauses.stream().min(Comparator.naturalOrder()) : Optional.of(PAUSE);
+  }
+}

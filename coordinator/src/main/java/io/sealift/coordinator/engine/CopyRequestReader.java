@@ -1,0 +1,186 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.audit.CoordinatorAudit;
+import io.sealift.coordinator.audit.RequestAudit;
+import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.RequestVerdict;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.RefusedRequest;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.RequestToken;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.message.CancelRequest;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.RequestOutline;
+import io.sealift.security.signature.RecordSignature;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads users' copy requests and cancels from Kafka. Anyone with a producer's certificate can write
+ * to the topic, so only requests with the signature of an account are decided. Every request is
+ * answered with an event and recorded in the audit log. Confined to the engine's thread.
+ */
+final class CopyRequestReader {
+
+  private final JsonMessageCodec<CopyRequest> codec = JsonMessageCodec.of(CopyRequest.class);
+  private final JobDecider decider;
+  private final RequestAuthenticator authenticator;
+  private final CoordinatorAudit audits;
+  private final List<Runnable> audited = new ArrayList<>();
+
+  CopyRequestReader(
+      JobDecider decider, RequestAuthenticator authenticator, CoordinatorAudit audits) {
+    this.decider = decider;
+    this.authenticator = authenticator;
+    this.audits = audits;
+  }
+
+  /**
+   * Decides one request.
+   *
+   * @throws MessageFormatException if the record is not a signed request. The refusal has already
+   *     been published.
+   */
+  void decide(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
+      throws MessageFormatException {
+    RequestAudit audit = audit(record, changes);
+    Optional<AccountId> account = Optional.empty();
+    try {
+      byte[] value = value(record);
+      Map<String, String> headers = headers(record);
+      audit.setClaimedKey(headers.getOrDefault(RecordSignature.ACCESS_KEY_ID, ""));
+      AccountId signer = authenticator.authenticate(changes.state(), headers, value, now);
+      account = Optional.of(signer);
+      audit.setCaller(signer.value(), role(changes.state(), signer));
+      requireSize(value);
+      Optional<CancelRequest> cancel = RequestOutline.cancelIn(value);
+      if (cancel.isPresent()) {
+        audit.addValue("cancel", cancel.get().cancel());
+        record(audit, decider.cancel(changes, signer, cancel.get(), sent(record), now));
+      } else {
+        CopyRequest request = codec.decode(value);
+        audit.addResponse(request);
+        record(audit, decider.request(changes, signer, request, sent(record), now));
+      }
+    } catch (MessageFormatException e) {
+      if (account.isEmpty()) {
+        audit.deny();
+      }
+      if (e instanceof RequestAuthenticator.Denied denied) {
+        account = Optional.of(denied.account());
+      }
+      Refusal refusal =
+          e.getCause() instanceof RefusedException refused
+              ? refused.refusal()
+              : Refusal.of(RefusalReason.INVALID, "", String.valueOf(e.getMessage()));
+      refuse(record, changes, account, refusal, now);
+      audited.add(() -> audit.refused(refusal));
+      throw e;
+    }
+  }
+
+  /** Refuses a request that could not be decided. */
+  void giveUp(ConsumerRecord<String, byte[]> record, Changes changes, String reason, Instant now) {
+    RequestAudit audit = audit(record, changes);
+    Refusal refusal = Refusal.of(RefusalReason.INTERNAL, "", reason);
+    refuse(record, changes, Optional.empty(), refusal, now);
+    audited.add(() -> audit.refused(refusal));
+  }
+
+  private void refuse(
+      ConsumerRecord<String, byte[]> record,
+      Changes changes,
+      Optional<AccountId> account,
+      Refusal refusal,
+      Instant now) {
+    // Names the token only for a signed request. Otherwise a forged request could make another
+    // sender's token look refused.
+    Optional<RequestToken> token =
+        account.flatMap(signer -> RequestOutline.of(record.value()).token());
+    decider.refuse(changes, new RefusedRequest(sent(record), account, token, refusal), now);
+  }
+
+  private static RefusedRequest.RecordPosition sent(ConsumerRecord<String, byte[]> record) {
+    return new RefusedRequest.RecordPosition(
+        record.partition(), record.offset(), RecordKey.sha256(record));
+  }
+
+  private RequestAudit audit(ConsumerRecord<String, byte[]> record, Changes changes) {
+    RequestAudit audit =
+        audits
+            .begin("kafka:" + record.topic(), RecordKey.place(record), Optional.empty())
+            .markAsChange();
+    changes.cause().ifPresent(audit::setTrace);
+    return audit;
+  }
+
+  private static String role(ClusterState state, AccountId account) {
+    return state.account(account).map(known -> known.role().name()).orElse("");
+  }
+
+  private void record(RequestAudit audit, RequestVerdict verdict) {
+    if (verdict instanceof RequestVerdict.Refused refused) {
+      audited.add(() -> audit.refused(refused.refusal()));
+    } else {
+      audit.addResponse(((RequestVerdict.Accepted) verdict).job());
+      audited.add(audit::accepted);
+    }
+  }
+
+  // A header that occurs twice is left out, because it is unclear which of the two was signed.
+  private static Map<String, String> headers(ConsumerRecord<String, byte[]> record) {
+    Map<String, String> headers = new TreeMap<>();
+    Set<String> seen = new HashSet<>();
+    for (Header header : record.headers()) {
+      if (!seen.add(header.key())) {
+        headers.remove(header.key());
+      } else if (header.value() != null) {
+        headers.put(header.key(), new String(header.value(), StandardCharsets.UTF_8));
+      }
+    }
+    return headers;
+  }
+
+  private static byte[] value(ConsumerRecord<String, byte[]> record) throws MessageFormatException {
+    byte @Nullable [] value = record.value();
+    if (value == null) {
+      throw new MessageFormatException("record has no value");
+    }
+    return value;
+  }
+
+  private static void requireSize(byte[] value) throws MessageFormatException {
+    if (value.length > RequestOutline.MAX_BYTES) {
+      throw new MessageFormatException(
+          "request has %d bytes, the limit is %d"
+              .formatted(value.length, RequestOutline.MAX_BYTES));
+    }
+  }
+
+  /** Writes the requests of the batch to the audit log, after the journal has stored the batch. */
+  void audit() {
+    audited.forEach(Runnable::run);
+    audited.clear();
+  }
+
+  /** Discards the audit records of a batch that was undone. */
+  void forget() {
+    audited.clear();
+  }
+}

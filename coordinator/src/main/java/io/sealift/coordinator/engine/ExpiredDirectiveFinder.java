@@ -1,0 +1,76 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.net.kafka.AgeAwareHandler;
+import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
+import io.sealift.protocol.message.DirectiveMessage.TicketKey;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Finds records of {@code sealift.directives} that can be removed: ticket keys that no coordinator
+ * announces any more, and withdrawn rights that no valid ticket can use.
+ *
+ * <p>The age of a key is counted in announcements of this coordinator, not in minutes, because no
+ * coordinator can announce its key during a Kafka outage. Thread-safe.
+ */
+final class ExpiredDirectiveFinder extends AgeAwareHandler {
+  /** Longer than the validity of any ticket. */
+  private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
+
+  private final String ownKey;
+  private final Map<String, Long> keysHeardAt = new HashMap<>();
+  private final Map<String, Long> withdrawnAtNanos = new HashMap<>();
+  private long ownAnnouncements;
+  private boolean hasNews;
+
+  ExpiredDirectiveFinder(String ownKey, InstantSource clock) {
+    super(clock);
+    this.ownKey = ownKey;
+  }
+
+  @Override
+  public synchronized void handle(ConsumerRecord<String, byte[]> record) {
+    String key = String.valueOf(record.key());
+    hasNews |= !key.startsWith(TicketKey.KIND);
+    if (record.value() == null) {
+      keysHeardAt.remove(key);
+      withdrawnAtNanos.remove(key);
+    } else if (key.equals(ownKey)) {
+      ownAnnouncements++;
+    } else if (key.startsWith(TicketKey.KIND)) {
+      keysHeardAt.put(key, ownAnnouncements);
+    } else if (key.startsWith(RightWithdrawn.KIND)) {
+      withdrawnAtNanos.put(key, System.nanoTime() - ageOf(record).toNanos());
+    }
+  }
+
+  /** Whether a directive other than a ticket key has arrived since the last call. */
+  synchronized boolean takeNews() {
+    boolean had = hasNews;
+    hasNews = false;
+    return had;
+  }
+
+  synchronized List<String> find() {
+    long expired = System.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
+    List<String> found = new ArrayList<>();
+    keysHeardAt.forEach(
+        (key, heardAt) -> {
+          if (ownAnnouncements - heardAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
+            found.add(key);
+          }
+        });
+    withdrawnAtNanos.forEach(
+        (key, at) -> {
+          if (at - expired < 0) {
+            found.add(key);
+          }
+        });
+    return found;
+  }
+}

@@ -1,0 +1,112 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.model.Generation;
+import io.sealift.protocol.message.JournalHistory;
+import io.sealift.protocol.message.JournalPosition;
+import io.sealift.runtime.file.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The journal's high-water mark: a file with the newest generation that this coordinator has seen.
+ * If the journal ends at an older generation, it has lost records: it was deleted, truncated, or
+ * restored from an old backup. A coordinator that continued from there would forget jobs, and would
+ * delete the data of images that it does not know.
+ *
+ * <p>A second line has the newest position. It finds a journal that has lost only the end of its
+ * last generation. Such a journal is usable, like a backup, after a confirmation. Thread-safe.
+ */
+public final class JournalHighWaterMark {
+  private static final Logger LOGGER = LoggerFactory.getLogger(JournalHighWaterMark.class);
+  private final Path file;
+  private Generation newest;
+  private JournalPosition position;
+
+  private JournalHighWaterMark(Path file, Generation newest, JournalPosition position) {
+    this.file = file;
+    this.newest = newest;
+    this.position = position;
+  }
+
+  /**
+   * Opens the file. If it does not exist, no generation was seen yet.
+   *
+   * @throws IOException if the file cannot be read, has no valid content, or is of another format
+   */
+  public static JournalHighWaterMark open(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return new JournalHighWaterMark(file, Generation.NONE, JournalPosition.START);
+    }
+    String[] lines = Files.readString(file, StandardCharsets.ISO_8859_1).strip().split("\n", 2);
+    Optional<Generation> seen = JournalCodec.parse("the cluster in " + file.getParent(), lines[0]);
+    Optional<JournalPosition> position =
+        lines.length == 1 ? Optional.of(JournalPosition.START) : JournalPosition.parse(lines[1]);
+    if (seen.isEmpty() || position.isEmpty()) {
+      throw new IOException(
+          "cannot use %s: it does not contain a generation of the journal; delete it, and try again"
+              .formatted(file));
+    }
+    return new JournalHighWaterMark(file, seen.get(), position.get());
+  }
+
+  public synchronized Generation newest() {
+    return newest;
+  }
+
+  public synchronized void recordGeneration(Generation generation) {
+    if (generation.compareTo(newest) <= 0) {
+      return;
+    }
+    newest = generation;
+    save();
+  }
+
+  /**
+   * Advances the stored position to the end of the history. If the history lacks the stored
+   * position, that position stays, because it proves that records were lost.
+   */
+  public synchronized void recordPosition(JournalHistory history) {
+    if (!history.lacks(position) && !history.end().equals(position)) {
+      position = history.end();
+      save();
+    }
+  }
+
+  public synchronized JournalPosition position() {
+    return position;
+  }
+
+  private void save() {
+    String second = position.equals(JournalPosition.START) ? "" : position.text() + "\n";
+    try {
+      AtomicFile.writePrivate(file, JournalCodec.text(newest) + "\n" + second);
+    } catch (IOException e) {
+      // The journal itself is fine, so this is only a warning. A loss of records would go unnoticed
+      // after a restart.
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", file)
+          .setCause(e)
+          .log("generation of the journal not saved");
+    }
+  }
+
+  /**
+   * Returns the problem of a journal that ends at this generation, and how to solve it. Empty if
+   * there is none.
+   */
+  public synchronized Optional<String> problem(Generation found) {
+    return found.compareTo(newest) >= 0
+        ? Optional.empty()
+        : Optional.of(
+            ("the journal has lost records: it ends at generation %d, and %s has seen generation"
+                    + " %d. Run sealift restore FILE. Without a backup, delete that file on every"
+                    + " coordinator, and run sealift rebuild")
+                .formatted(found.number(), file, newest.number()));
+  }
+}

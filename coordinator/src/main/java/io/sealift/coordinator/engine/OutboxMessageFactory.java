@@ -1,0 +1,263 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.batch.AgentRoster;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.Decision;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.key.KeyDirectives;
+import io.sealift.coordinator.decision.message.JobDirectiveFactory;
+import io.sealift.coordinator.decision.message.TaskMessageFactory;
+import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionRate;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.RegionStore;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.cluster.ArchivedWork;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccessRight;
+import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.Topics;
+import io.sealift.net.kafka.TraceHeader;
+import io.sealift.protocol.message.DirectiveMessage;
+import io.sealift.protocol.message.DirectiveMessage.RightWithdrawn;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TicketSigner;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the Kafka records that follow from a batch of changes. Confined to the engine's thread.
+ */
+public final class OutboxMessageFactory {
+  private static final Logger LOGGER = LoggerFactory.getLogger(OutboxMessageFactory.class);
+  private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
+  private final JsonMessageCodec<DirectiveMessage> controls =
+      JsonMessageCodec.of(DirectiveMessage.class);
+  private final JsonMessageCodec<ArchivedWork> archive = JsonMessageCodec.of(ArchivedWork.class);
+  private final TicketSigner tickets;
+  private final TextSigner entries;
+  private final Administrator administrator;
+  private final UserEventRouter events;
+
+  public OutboxMessageFactory(
+      UserEventRouter events,
+      TicketSigner tickets,
+      TextSigner entries,
+      Administrator administrator) {
+    this.events = events;
+    this.entries = entries;
+    this.tickets = tickets;
+    this.administrator = administrator;
+  }
+
+  /** The administrator's account. It must exist from the first start of the cluster. */
+  public interface Administrator {
+    AccountId accountId();
+
+    /**
+     * Returns the account with everything it needs. Returns the existing account if nothing is
+     * missing.
+     */
+    Account account(Optional<Account> existing);
+
+    /** Creates a new access key, which {@link #account} then adds. */
+    default void renewKey() {}
+  }
+
+  /**
+   * Gives the administrator a new access key if the batch has detected lost journal records. The
+   * old key must not confirm the loss, because a lost decision may have disabled it.
+   */
+  void afterLoss(Changes changes) {
+    Optional<String> loss = Restore.unconfirmedLoss(changes.state());
+    Optional<Instant> at = Restore.of(changes.state()).map(Restore::at);
+    if (loss.isPresent()
+        && changes.before(Changes.Savepoint.START, Restore.class).values().stream()
+            .anyMatch(before -> !before.map(Restore::at).equals(at))) {
+      LOGGER
+          .atError()
+          .addKeyValue("reason", loss.get())
+          .log(
+              "decisions were lost; log in with this coordinator's new administrator.env, and run"
+                  + " sealift confirm-restore");
+      administrator.renewKey();
+      atClaim(changes);
+    }
+  }
+
+  /**
+   * Makes the changes that a new owner journals first: the administrator's account, if it is
+   * missing or has another key.
+   */
+  void atClaim(Changes changes) {
+    String key = Account.KIND + administrator.accountId();
+    changes.putIfChanged(administrator.account(changes.state().find(Account.class, key)));
+  }
+
+  /**
+   * Returns the messages that a new owner sends to agents at once: each region's keys and store.
+   * Directives follow with the next decisions, because there may be very many jobs.
+   */
+  List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
+    // The stores come last, because an agent starts when it hears of its store, and must know its
+    // keys by then.
+    return Stream.of(
+            suspended(changes.state()),
+            removedKeys(changes),
+            changes.state().all(Region.class, Region.KIND).stream()
+                .flatMap(region -> ofRegion(changes.state(), region)),
+            changes.state().regions().stream()
+                .map(region -> control(RegionRate.directive(changes.state(), region))),
+            KeyDirectives.all(changes.state()).stream().map(this::control),
+            changes.state().all(RegionStore.class, RegionStore.KIND).stream().map(this::accepted))
+        .flatMap(messages -> messages)
+        .toList();
+  }
+
+  private static Stream<ProducerRecord<String, byte[]>> removedKeys(Changes changes) {
+    return KeyDirectives.removed(changes).map(OutboxMessageFactory::tombstone);
+  }
+
+  private static ProducerRecord<String, byte[]> tombstone(String key) {
+    return new ProducerRecord<>(Topics.DIRECTIVES, key, null);
+  }
+
+  /**
+   * Returns the directives that announce a region's removal, or that clear an earlier one. If the
+   * name is added again, the new agents must not find the old store, key ring or limit. Nor must a
+   * new machine find the store of the one that it replaces.
+   */
+  private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
+    RegionId id = region.region();
+    DirectiveMessage removed = new DirectiveMessage.RegionRemoved(id);
+    if (region.replacedAt().isPresent() && RegionStore.of(state, id).isEmpty()) {
+      return Stream.of(tombstone(DirectiveMessage.StoreAccepted.KIND + id));
+    }
+    if (!region.isRemoved()) {
+      return region.generation() > 1 ? Stream.of(tombstone(removed.key())) : Stream.empty();
+    }
+    return Stream.of(
+        control(removed),
+        tombstone(DirectiveMessage.StoreAccepted.KIND + id),
+        control(DirectiveMessage.KeyRingAccepted.none(id)),
+        control(new DirectiveMessage.RegionDirective(id, Optional.empty(), Optional.empty())));
+  }
+
+  /**
+   * Withdraws the suspended access keys, because agents that ran before a restore still accept
+   * their tickets.
+   */
+  private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {
+    return SuspendedRight.all(state).stream()
+        .filter(SuspendedRight.AccessKey.class::isInstance)
+        .map(key -> told(AccessRight.accessKey(key.name()), Changes.RightStatus.WITHDRAWN));
+  }
+
+  /**
+   * Returns the messages that are published in the same transaction as the changes: dead letters,
+   * directives, accepted stores, withdrawn rights, events, and records of the archive.
+   */
+  List<ProducerRecord<String, byte[]>> messages(
+      Changes changes, JobDecider decider, List<ProducerRecord<String, byte[]>> deadLetters) {
+    List<ProducerRecord<String, byte[]>> messages = new ArrayList<>(deadLetters);
+    for (CopyJobId over : JobDirectiveFactory.expired(changes)) {
+      messages.add(tombstone(over.value()));
+    }
+    addDirectives(messages, changes, changes.directedJobs(), decider.roster());
+    Map<String, Optional<Entity>> records = changes.records();
+    removedKeys(changes).forEach(messages::add);
+    for (Optional<Entity> changed : records.values()) {
+      if (changed.orElse(null) instanceof Region region) {
+        ofRegion(changes.state(), region).forEach(messages::add);
+      } else if (changed.orElse(null) instanceof RegionRate rate) {
+        messages.add(control(RegionRate.directive(changes.state(), rate.region())));
+      } else if (changed.orElse(null) instanceof RegionSettings settings) {
+        messages.add(control(RegionRate.directive(changes.state(), settings.region())));
+      }
+    }
+    KeyDirectives.changed(changes).forEach(directive -> messages.add(control(directive)));
+    records.values().stream()
+        .flatMap(Optional::stream)
+        .filter(RegionStore.class::isInstance)
+        .map(store -> accepted((RegionStore) store))
+        .forEach(messages::add);
+    changes.rights().forEach((right, status) -> messages.add(told(right, status)));
+    messages.addAll(events.records(changes));
+    for (ArchivedWork work : changes.archived()) {
+      messages.add(new ProducerRecord<>(Topics.ARCHIVE, work.key(), archive.encode(work)));
+    }
+    return messages;
+  }
+
+  /**
+   * Returns the decision that emits progress events. They share the transactions of the other
+   * events, so that no progress event follows the end of its target.
+   */
+  Decision progress(Changes changes, Instant now) {
+    return Decision.repeated("progress events", () -> events.addProgress(changes, now));
+  }
+
+  List<ProducerRecord<String, byte[]>> tasks(Changes changes) {
+    TaskTickets fresh = new TaskTickets(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
+    TaskMessageFactory writer = new TaskMessageFactory(changes.state(), fresh, entries);
+    return changes.tasks().stream()
+        .flatMap(
+            task -> writer.of(task).map(message -> record(changes.state(), task, message)).stream())
+        .toList();
+  }
+
+  private ProducerRecord<String, byte[]> record(
+      ClusterState state, CopyTask task, TaskMessage message) {
+    ProducerRecord<String, byte[]> record =
+        new ProducerRecord<>(
+            Topics.copyTasks(task.region()), task.taskId().value(), tasks.encode(message));
+    JobTraces.of(state, task.jobId().value())
+        .ifPresent(trace -> TraceHeader.put(record.headers(), trace));
+    return record;
+  }
+
+  private void addDirectives(
+      List<ProducerRecord<String, byte[]>> messages,
+      Changes changes,
+      Collection<CopyJobId> jobs,
+      AgentRoster roster) {
+    for (CopyJobId jobId : jobs) {
+      JobDirectiveFactory.of(changes.state(), jobId, roster, changes.time())
+          .ifPresent(directives -> messages.add(control(directives)));
+    }
+  }
+
+  private ProducerRecord<String, byte[]> told(AccessRight right, Changes.RightStatus status) {
+    RightWithdrawn withdrawn = new RightWithdrawn(right);
+    return status == Changes.RightStatus.WITHDRAWN
+        ? control(withdrawn)
+        : tombstone(withdrawn.key());
+  }
+
+  private ProducerRecord<String, byte[]> accepted(RegionStore store) {
+    return control(
+        new DirectiveMessage.StoreAccepted(store.region(), store.storeId(), store.clusterId()));
+  }
+
+  private ProducerRecord<String, byte[]> control(DirectiveMessage message) {
+    return new ProducerRecord<>(Topics.DIRECTIVES, message.key(), controls.encode(message));
+  }
+}

@@ -1,0 +1,108 @@
+package io.sealift.coordinator.engine;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.telemetry.MetricNames;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks Kafka regularly how many tasks of each region no agent has taken yet. The gauge of a region
+ * is not a number while Kafka does not answer. Uses its own thread.
+ */
+public final class TaskLagMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TaskLagMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
+  private static final long TIMEOUT_SECONDS = 10;
+
+  private final Map<RegionId, Long> lags = new ConcurrentHashMap<>();
+  private final Supplier<Set<RegionId>> regions;
+  private final MultiGauge gauges;
+  private final ClockSafeClient<Admin> admin;
+  private final BackgroundScheduler repeating = new BackgroundScheduler("task-lag");
+
+  private TaskLagMonitor(
+      KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
+    this.regions = regions;
+    this.admin = ClockSafeClient.admin(settings.admin());
+    this.gauges = MultiGauge.builder(MetricNames.TASK_LAG).register(meters);
+  }
+
+  public static TaskLagMonitor start(
+      KafkaSettings settings, Supplier<Set<RegionId>> regions, MeterRegistry meters) {
+    TaskLagMonitor lag = new TaskLagMonitor(settings, regions, meters);
+    lag.repeating.repeat(Duration.ZERO, INTERVAL, lag::ask);
+    return lag;
+  }
+
+  private double valueOf(RegionId region) {
+    return Optional.ofNullable(lags.get(region)).map(Long::doubleValue).orElse(Double.NaN);
+  }
+
+  // Each group is queried separately, because the query fails for a group that does not exist.
+  private void ask() throws InterruptedException {
+    Set<RegionId> all = regions.get();
+    gauges.register(
+        all.stream()
+            .<MultiGauge.Row<?>>map(
+                region ->
+                    MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
+            .toList());
+    for (RegionId region : all) {
+      String group = Topics.agentGroup(region);
+      try {
+        sum(admin
+                .get()
+                .listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .partitionsToOffsetInfo(group)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .values())
+            .ifPresentOrElse(lag -> lags.put(region, lag), () -> lags.remove(region));
+      } catch (ExecutionException | TimeoutException | KafkaException e) {
+        lags.remove(region);
+        LOGGER
+            .atDebug()
+            .addKeyValue("region", region)
+            .addKeyValue("reason", e.getMessage())
+            .log("task lag is unknown");
+      }
+    }
+  }
+
+  // Kafka returns null for a partition that the group has not read from yet.
+  static Optional<Long> sum(Collection<@Nullable SharePartitionOffsetInfo> partitions) {
+    return partitions.stream()
+        .filter(Objects::nonNull)
+        .flatMap(partition -> partition.lag().stream())
+        .reduce((a, b) -> Math.max(0, a) + Math.max(0, b));
+  }
+
+  @Override
+  public void close() {
+    repeating.close();
+    // The result of a running query is no longer needed.
+    admin.close(Duration.ZERO);
+  }
+}

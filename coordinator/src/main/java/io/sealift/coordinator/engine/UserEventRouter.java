@@ -1,0 +1,74 @@
+package io.sealift.coordinator.engine;
+
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.progress.TargetProgress;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.IdSource;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.JobEventMessage;
+import io.sealift.protocol.message.StrictJson;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** Decides which topics get an event, and so who can read it. Confined to the engine's thread. */
+public final class UserEventRouter {
+  /** Calculates the progress of a running target, as the API shows it. */
+  @FunctionalInterface
+  public interface ProgressSource {
+    TargetProgress of(ClusterState state, TargetCopy target, Instant now);
+  }
+
+  private final ProgressEvents progress;
+  private final boolean hasAccountTopics;
+
+  /** Without {@code hasAccountTopics}, events go only to the topic of all accounts. */
+  public UserEventRouter(ProgressSource source, IdSource ids, boolean hasAccountTopics) {
+    this.progress = new ProgressEvents(source, ids);
+    this.hasAccountTopics = hasAccountTopics;
+  }
+
+  void addProgress(Changes changes, Instant now) {
+    progress.addTo(changes, now);
+  }
+
+  List<ProducerRecord<String, byte[]>> records(Changes changes) {
+    Set<AccountId> readers =
+        hasAccountTopics ? changes.state().accessKeys().withProducers() : Set.of();
+    List<ProducerRecord<String, byte[]>> records = new ArrayList<>();
+    for (JobEventMessage event : changes.events()) {
+      records.add(record(Topics.JOB_EVENTS, event));
+      if (event.data().get("account") instanceof String name) {
+        AccountId account = new AccountId(name);
+        if (readers.contains(account)) {
+          records.add(record(Topics.jobEvents(account), event));
+        }
+      } else if (event.type().equals(JobEventMessage.REFUSAL) && !readers.isEmpty()) {
+        records.add(record(Topics.UNAUTHENTICATED, withoutKey(event)));
+      }
+    }
+    return records;
+  }
+
+  /**
+   * Removes the hash of the record's key from the refusal of an unauthenticated request. All
+   * producers can read that refusal, and could guess a request token from the hash.
+   */
+  private static JobEventMessage withoutKey(JobEventMessage refusal) {
+    Map<String, Object> data = new HashMap<>(refusal.data());
+    data.keySet().retainAll(Set.of("partition", "offset", "code", "reason"));
+    return JobEventMessage.of(
+        refusal.id(), refusal.type(), refusal.subject(), refusal.time(), data);
+  }
+
+  // CloudEvents have their own version field, so the codec's version is left out.
+  private static ProducerRecord<String, byte[]> record(String topic, JobEventMessage event) {
+    return new ProducerRecord<>(topic, event.subject(), StrictJson.bytes(event));
+  }
+}

@@ -1,0 +1,50 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.protocol.api.RefusedException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Sends commands to the engine and converts the outcomes to responses. The conversion runs on the
+ * API's workers.
+ */
+public record CommandGateway(CommandSender sender, Executor workers) {
+  /**
+   * Sends the command. If it is accepted, {@code answer} converts its subject to the response.
+   * Otherwise, the stage fails with a {@link RefusedException}.
+   */
+  public <T> CompletionStage<T> send(
+      AuthenticatedRequest request, Command command, Function<String, T> answer) {
+    return decide(request, command, outcome -> answer.apply(subject(outcome)));
+  }
+
+  /** Like {@link #send}, but {@code answer} gets the whole outcome, and not only its subject. */
+  public <T> CompletionStage<T> decide(
+      AuthenticatedRequest request, Command command, Function<CommandOutcome, T> answer) {
+    return sender
+        .send(
+            request.account(),
+            request.trace(),
+            command,
+            Optional.of(request.identity().accessKeyId()))
+        .thenApplyAsync(outcome -> answer.apply(accepted(outcome)), workers);
+  }
+
+  private static CommandOutcome accepted(CommandOutcome outcome) {
+    if (outcome.refusal().isPresent()) {
+      throw new RefusedException(outcome.refusal().get());
+    }
+    return outcome;
+  }
+
+  private static String subject(CommandOutcome outcome) {
+    return outcome
+        .subject()
+        .orElseThrow(() -> new IllegalStateException("an accepted command has no subject"));
+  }
+}

@@ -1,0 +1,73 @@
+package io.sealift.coordinator.http;
+
+import io.sealift.coordinator.account.Permissions;
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.ImageApi;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.Remedy;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Lets an administrator act for another account: the one in the parameter {@code account}, or else
+ * the owner of the object in the path. {@link Permissions#allowsImpersonation} names the actions.
+ */
+final class Impersonation {
+  static final String PARAMETER = "account";
+
+  private Impersonation() {}
+
+  /** Returns the call for the account that it is about. The audit log names the administrator. */
+  static RestCall forOwner(RestCall call, Optional<String> named) {
+    if (!Permissions.allowsImpersonation(call.audit().action())) {
+      return call;
+    }
+    Optional<AccountId> owner = named.map(Impersonation::account);
+    if (owner.isEmpty() && call.isAdministrator()) {
+      owner = call.read(state -> ownerInPath(state, call));
+      owner
+          .filter(other -> !other.equals(call.account()))
+          .ifPresent(other -> refuseDeletion(call, other));
+    }
+    AccountId account = owner.orElse(call.account());
+    call.requireAccessTo(Optional.of(account));
+    return call.withAccount(account);
+  }
+
+  /**
+   * Refuses to delete another account's image unless the request names that account. An
+   * administrator's list includes such images, and a script may delete all listed ids.
+   */
+  private static void refuseDeletion(RestCall call, AccountId owner) {
+    if (call.audit().action().equals(ImageApi.DELETE_IMAGE.toString())) {
+      String id = call.pathParameters().getOrDefault("imageId", "");
+      throw RefusedException.notFound("imageId", "%s belongs to account %s".formatted(id, owner))
+          .remedy("to delete it anyway", "image delete", id, Remedy.ACCOUNT, owner);
+    }
+  }
+
+  private static AccountId account(String name) {
+    try {
+      return new AccountId(name);
+    } catch (IllegalArgumentException e) {
+      throw RefusedException.invalid(PARAMETER, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Optional<AccountId> ownerInPath(ClusterState state, RestCall call) {
+    Map<String, String> path = call.pathParameters();
+    String work = path.getOrDefault("jobId", path.getOrDefault("operationId", ""));
+    boolean isLook = call.audit().action().startsWith("GET");
+    return state
+        .image(path.getOrDefault("imageId", ""))
+        // An administrator with a share sees the image as any receiver does, and so can export it.
+        .filter(image -> !isLook || state.images().relation(call.account(), image).isEmpty())
+        .map(Image::account)
+        .or(() -> state.job(work).map(CopyJob::account))
+        .or(() -> state.find(Operation.class, Operation.KIND + work).map(Operation::account));
+  }
+}

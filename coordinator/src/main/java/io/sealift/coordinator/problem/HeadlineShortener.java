@@ -1,0 +1,21 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.protocol.api.Problem;
+
+/** Makes the message of a problem fit into its first line, however long its names are. */
+final class HeadlineShortener {
+  private HeadlineShortener() {}
+
+  /** Cuts the middle out of the longest words, because similar names differ at their ends. */
+  static String fitted(String message) {
+    String fitted = message;
+    for (int most = Problem.MAX_MESSAGE;
+        fitted.length() > Problem.MAX_MESSAGE && most > 0;
+        most--) {
+      fitted =
+          message.replaceAll(
+              "(\\S{%d})\\S{2,}(\\S{%d})".formatted(most / 2, (most - 1) / 2), "$1…$2");
+    }
+    return fitted;
+  }
+}

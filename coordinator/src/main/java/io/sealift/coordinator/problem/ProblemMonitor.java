@@ -1,0 +1,130 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.account.Identity;
+import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.certificate.ClusterCertificates;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.query.IncrementalRuleScanner;
+import io.sealift.coordinator.query.RegionReader;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.Webhook;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.MonotonicClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Runs all checks, and remembers since when each problem has lasted. Thread-safe; has a thread. */
+public final class ProblemMonitor implements AutoCloseable {
+  /** The period of the background checks, and so the precision of a problem's start time. */
+  private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+  private final ClusterView view;
+  private final RegionReader regions;
+  private final CatalogPolicy policy;
+  private final LocalComponents own;
+  private final InstantSource clock;
+  private final IncrementalRuleScanner<List<Finding>> rules = new IncrementalRuleScanner<>();
+  private final HostChecks hosts = new HostChecks();
+  private final Map<String, Instant> firstSeen = new HashMap<>();
+  private final BackgroundScheduler timer = new BackgroundScheduler("problems");
+
+  /** The components of this coordinator that keep state outside the journal. */
+  public record LocalComponents(
+      ClusterCertificates certificates, ClusterBackups backups, CoordinatorHealth health) {}
+
+  public ProblemMonitor(
+      ClusterView view,
+      RegionReader regions,
+      CatalogPolicy policy,
+      LocalComponents own,
+      InstantSource clock) {
+    this.own = own;
+    this.view = view;
+    this.regions = regions;
+    this.policy = policy;
+
+    this.clock = clock;
+  }
+
+  /** Starts the regular checks, and passes their results to the notifier. */
+  public void start(WebhookNotifier notifier, String coordinatorId) {
+    InstantSource steady = new MonotonicClock();
+    Supplier<List<Webhook>> hooks =
+        () -> view.read(state -> Webhook.servedBy(state, coordinatorId));
+    BackgroundScheduler.Work round =
+        () -> notifier.run(hooks.get(), all(), steady.instant(), clock.instant());
+    timer.repeat(INTERVAL, INTERVAL, round);
+  }
+
+  /** Returns the problems that the caller may see. Those that need a person are first. */
+  public synchronized List<Problem> seenBy(Identity caller) {
+    List<Finding> visible = check().stream().filter(finding -> finding.isShownTo(caller)).toList();
+    return RootCauses.fold(visible, caller).stream()
+        .sorted(Comparator.comparing(problem -> !problem.needsPerson()))
+        .toList();
+  }
+
+  /** Returns the problems of all accounts, without the details for administrators. */
+  public synchronized List<Problem> all() {
+    return RootCauses.fold(check(), Identity.NOBODY);
+  }
+
+  private synchronized List<Finding> check() {
+    Instant now = clock.instant();
+    List<Finding> found = new ArrayList<>();
+    view.visit(
+        state -> {
+          List<RegionJson> all = regions.withoutTargets(state, now);
+          all.forEach(
+              region ->
+                  new RegionChecks(state, region, own.backups().isLocal(region.region()), found)
+                      .run(regions.agents(), now));
+          ClusterChecks.links(state, regions, now, found);
+          ImageChecks images =
+              new ImageChecks(
+                  state,
+                  (source, target) ->
+                      regions.agents().links().whyClosed(source, target, now).isPresent());
+          all.forEach(region -> images.checkRegion(region, found));
+          images.faultySources(found);
+          rules
+              .next(state, new RuleChecks(state, regions.agents(), policy, now)::check)
+              .forEach(found::addAll);
+          hosts.check(state, found);
+          ReleaseSkewChecks.check(state, all, regions.agents(now), found);
+          ClusterChecks.clocks(state, regions.agents(), now, found);
+          ClusterChecks.restore(state, found);
+
+          ClusterChecks.webhooks(state, found);
+        });
+    List<RegionId> branches =
+        own.backups().isReadyForBranches()
+            ? view.regions().stream().filter(region -> !own.backups().isLocal(region)).toList()
+            : List.of();
+    BackupChecks.check(own.backups().status(), branches, found);
+    ClusterChecks.certificates(own.certificates(), now, found);
+    own.health().check(now, found);
+    Map<String, Instant> before = Map.copyOf(firstSeen);
+    firstSeen.clear();
+    for (Finding finding : found) {
+      finding.since(now).since(before.getOrDefault(finding.identity(), now));
+      firstSeen.put(finding.identity(), finding.since());
+    }
+    return found;
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}

@@ -1,0 +1,124 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.state.FollowingHost;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.Plurals;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.FollowApi;
+import io.sealift.protocol.api.ProgramJson;
+import io.sealift.protocol.api.ProgramJson.ProgramAge;
+import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.Remedy;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds sites and hosts with a Sealift release that does not fit the head office's. They are
+ * grouped into few problems, because one upgrade can affect thirty machines at once.
+ */
+final class ReleaseSkewChecks {
+  private static final int MOST_NAMED = 3;
+
+  private ReleaseSkewChecks() {}
+
+  static void check(
+      ClusterState state, List<RegionJson> regions, List<AgentJson> agents, List<Finding> found) {
+    List<String> old =
+        regions.stream()
+            .flatMap(site -> named("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
+            .toList();
+    if (!old.isEmpty()) {
+      found.add(
+          tooOld("cluster", "site", old).remedy(Remedy.of("to see all sites", "region list")));
+    }
+    List<FollowingHost> hosts =
+        state.all(FollowingHost.class, FollowingHost.KIND).stream()
+            .filter(
+                host ->
+                    new ImageVersions(state, host.nameId(), host.account())
+                        .newestFirst()
+                        .findAny()
+                        .isPresent())
+            .toList();
+    hosts.stream()
+        .filter(host -> named(host, ProgramAge.TOO_OLD).findAny().isPresent())
+        .collect(
+            Collectors.groupingBy(FollowingHost::account, LinkedHashMap::new, Collectors.toList()))
+        .forEach((account, own) -> found.add(oldHosts(account, own)));
+    List<String> newer =
+        Stream.concat(
+                agents.stream()
+                    .filter(AgentJson::alive)
+                    .flatMap(
+                        agent ->
+                            named(
+                                "region " + agent.region(),
+                                Optional.of(agent.program()),
+                                ProgramAge.NEWER)),
+                hosts.stream().flatMap(host -> named(host, ProgramAge.NEWER)))
+            .distinct()
+            .toList();
+    if (!newer.isEmpty()) {
+      found.add(
+          new Finding(ProblemCode.PROGRAM_TOO_NEW, "cluster", "The head office needs an upgrade")
+              .warning()
+              .detail(
+                  "It has Sealift %s, but %s. New features wait until you upgrade the head office."
+                      .formatted(ProgramRelease.CURRENT.version(), some(newer))));
+    }
+  }
+
+  private static Finding oldHosts(AccountId account, List<FollowingHost> hosts) {
+    List<String> names =
+        hosts.stream().flatMap(host -> named(host, ProgramAge.TOO_OLD)).distinct().toList();
+    return tooOld(account + "/hosts", "host", names)
+        .remedy(Remedy.of("to see the hosts", "image list", HostChecks.imageOf(hosts.get(0))))
+        .ownedBy(account, Optional.empty())
+        .shownTo(
+            caller ->
+                caller.account().equals(account)
+                    && hosts.stream()
+                        .allMatch(
+                            host ->
+                                caller.covers(host.nameId())
+                                    && caller.covers(host.report().region())));
+  }
+
+  private static Finding tooOld(String subject, String kind, List<String> machines) {
+    return new Finding(
+            ProblemCode.PROGRAM_TOO_OLD,
+            subject,
+            "Sealift is too old on " + Plurals.of(machines.size(), kind))
+        .detail(
+            "The head office has %s, and supports releases of the twelve months before it, but %s. Upgrade Sealift there."
+                .formatted(ProgramRelease.CURRENT.version(), some(machines)));
+  }
+
+  private static Stream<String> named(FollowingHost host, ProgramAge age) {
+    FollowApi.HostReport report = host.report();
+    return named(
+        "host " + report.host() + " in " + report.region(),
+        report.program().map(ProgramJson::of),
+        age);
+  }
+
+  private static Stream<String> named(
+      String machine, Optional<ProgramJson> program, ProgramAge age) {
+    return program
+        .filter(it -> it.age().is(age))
+        .map(it -> machine + " has " + it.version())
+        .stream();
+  }
+
+  private static String some(List<String> machines) {
+    int more = machines.size() - MOST_NAMED;
+    return machines.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+        + (more > 0 ? " (and %d more)".formatted(more) : "");
+  }
+}

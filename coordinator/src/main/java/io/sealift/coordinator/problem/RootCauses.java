@@ -1,0 +1,83 @@
+package io.sealift.coordinator.problem;
+
+import io.sealift.coordinator.account.Identity;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Groups findings under their root causes, so that one cause shows as one problem. Each check says
+ * which findings would explain its own. A finding becomes a consequence only if all its parts are
+ * explained, so an offline site never hides a second reason.
+ */
+final class RootCauses {
+  /** Matches no finding. It marks a part of a problem that no other finding can explain. */
+  static final Predicate<Finding> NONE = any -> false;
+
+  private RootCauses() {}
+
+  /** Matches the findings with these codes, wherever they are. */
+  static Predicate<Finding> any(ProblemCode... codes) {
+    return finding -> List.of(codes).contains(finding.code);
+  }
+
+  static Predicate<Finding> in(RegionId region, ProblemCode... codes) {
+    return finding -> finding.isIn(region) && List.of(codes).contains(finding.code);
+  }
+
+  /** Matches the findings because of which a region can neither send nor receive an image. */
+  static Predicate<Finding> outageOf(RegionId region) {
+    return in(
+        region,
+        ProblemCode.NO_AGENT,
+        ProblemCode.PROGRAM_TOO_NEW,
+        ProblemCode.STORE_MISSING,
+        ProblemCode.STORE_UNAVAILABLE,
+        ProblemCode.KEYS_UNAVAILABLE,
+        ProblemCode.KEY_RING_MISSING);
+  }
+
+  /**
+   * Returns the causes, each with its consequences.
+   *
+   * @param visible only what the caller may see, so that a hidden cause hides no consequence
+   */
+  static List<Problem> fold(List<Finding> visible, Identity caller) {
+    Map<Finding, List<Finding>> byCause = new HashMap<>();
+    for (Finding finding : visible) {
+      for (Finding root : roots(finding, visible)) {
+        List<Finding> consequences = byCause.computeIfAbsent(root, any -> new ArrayList<>());
+        if (!root.equals(finding)) {
+          consequences.add(finding);
+        }
+      }
+    }
+    return visible.stream()
+        .filter(byCause::containsKey)
+        .map(root -> root.seenBy(caller, byCause.getOrDefault(root, List.of())))
+        .toList();
+  }
+
+  /**
+   * Finds a finding's root causes. Each recursion excludes its own finding, which prevents cycles.
+   */
+  private static Set<Finding> roots(Finding finding, List<Finding> candidates) {
+    Set<Finding> roots = new HashSet<>();
+    for (Predicate<Finding> part : finding.parts()) {
+      List<Finding> others = candidates.stream().filter(other -> !other.equals(finding)).toList();
+      Optional<Finding> cause = others.stream().filter(part).findFirst();
+      if (cause.isEmpty()) {
+        return Set.of(finding);
+      }
+      roots.addAll(roots(cause.get(), others));
+    }
+    return roots.isEmpty() ? Set.of(finding) : roots;
+  }
+}

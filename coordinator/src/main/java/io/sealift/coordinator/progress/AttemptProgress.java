@@ -1,0 +1,125 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.model.TaskId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of one attempt: the seconds in which its reported bytes grew. The result does not
+ * depend on the order of the reports, nor on duplicates. Not thread-safe.
+ */
+final class AttemptProgress {
+  /** How long an attempt counts as running after a report. */
+  private static final int ALIVE_SECONDS = 3;
+
+  private final TaskId taskId;
+  private final TreeMap<Long, Long> bytesBySecond = new TreeMap<>();
+  private long mostBytes;
+  private long lastSecond = Long.MIN_VALUE;
+  private boolean hasForgotten;
+  private boolean hasToldTimes;
+  private boolean hasEnded;
+
+  AttemptProgress(TaskId taskId) {
+    this.taskId = taskId;
+  }
+
+  /**
+   * Records that the attempt had finished this many bytes at this time. Returns how many of them
+   * are new.
+   */
+  long recordProgress(long bytesDone, Instant at) {
+    long more = Math.max(0, bytesDone - mostBytes);
+    long second = at.getEpochSecond();
+    mostBytes = Math.max(mostBytes, bytesDone);
+    lastSecond = Math.max(lastSecond, second);
+    Map.@Nullable Entry<Long, Long> before = bytesBySecond.floorEntry(second);
+    if (before == null || before.getValue() < bytesDone) {
+      bytesBySecond.put(second, bytesDone);
+      bytesBySecond.tailMap(second, false).values().removeIf(later -> later <= bytesDone);
+    }
+    // Drop samples outside the window, but keep two of them to know the last gain.
+    while (bytesBySecond.headMap(lastSecond - EtaEstimator.WINDOW_SECONDS).size() > 2) {
+      bytesBySecond.pollFirstEntry();
+      hasForgotten = true;
+    }
+    return more;
+  }
+
+  /** Returns the second in which the bytes last grew; at first, the one before this time. */
+  long lastGain(Instant at) {
+    return bytesBySecond.isEmpty() ? at.getEpochSecond() - 1 : bytesBySecond.lastKey();
+  }
+
+  void end() {
+    hasEnded = true;
+  }
+
+  boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /**
+   * Records that the attempt has reported its stage times. Returns whether it is the first time.
+   */
+  boolean tellsTimes() {
+    boolean first = !hasToldTimes;
+    hasToldTimes = true;
+    return first;
+  }
+
+  TaskId taskId() {
+    return taskId;
+  }
+
+  long mostBytes() {
+    return mostBytes;
+  }
+
+  boolean isSilentSince(Instant time) {
+    return lastSecond < time.getEpochSecond();
+  }
+
+  void addGains(EtaEstimator estimator) {
+    if (bytesBySecond.isEmpty()) {
+      return;
+    }
+    // An attempt starts at 0 bytes. If its first reports were already dropped, the oldest remaining
+    // one is the starting point.
+    long base = hasForgotten ? bytesBySecond.firstEntry().getValue() : 0;
+    long since = hasForgotten ? bytesBySecond.firstKey() : bytesBySecond.firstKey() - 1;
+    for (Map.Entry<Long, Long> entry : bytesBySecond.entrySet()) {
+      if (entry.getValue() > base) {
+        estimator.gained(entry.getValue() - base, since, entry.getKey());
+        base = entry.getValue();
+      }
+      since = entry.getKey();
+    }
+    // Only whole blocks are reported. So a slow attempt keeps its rate until the next one is due.
+    Map.@Nullable Entry<Long, Long> before = bytesBySecond.lowerEntry(since);
+    if (before != null && !hasEnded) {
+      long step = since - before.getKey();
+      estimator.expected(
+          (double) (base - before.getValue()) / step,
+          since,
+          Math.min(since + step, lastSecond + ALIVE_SECONDS));
+    }
+  }
+
+  /** The time of the last report, in epoch seconds. */
+  long lastSecond() {
+    return lastSecond;
+  }
+
+  /** Whether the attempt still counted as running in this epoch second. */
+  boolean wasAliveIn(long second) {
+    return lastSecond + ALIVE_SECONDS >= second;
+  }
+
+  /** Whether this attempt has more bytes than the other one, and has reported at least as late. */
+  boolean hasPassed(AttemptProgress other) {
+    return mostBytes > other.mostBytes && lastSecond >= other.lastSecond;
+  }
+}

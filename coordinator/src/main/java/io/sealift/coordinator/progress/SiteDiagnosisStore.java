@@ -1,0 +1,162 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
+import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
+import io.sealift.protocol.api.DiagnosisApi.CheckJson;
+import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.StateFile;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The last diagnosis of each agent. It is also in a file, because Kafka forgets an offline site's
+ * after a day. Thread-safe.
+ */
+public final class SiteDiagnosisStore {
+  /** The limit of diagnoses per region, because a hostile site can invent any number of agents. */
+  private static final int MOST_AGENTS = 8;
+
+  private static final Duration SAVE_EVERY = Duration.ofSeconds(10);
+  private static final Duration ANSWER_TIME = Duration.ofMinutes(1);
+
+  private record ReceivedDiagnosis(SiteDiagnosed report, Instant at) {}
+
+  private record RegionDiagnoses(RegionId region, List<ReceivedDiagnosis> agents) {}
+
+  private final LiveAgents agents;
+  private final Map<RegionId, List<ReceivedDiagnosis>> known = new ConcurrentHashMap<>();
+  private final Map<RegionId, Instant> requests = new ConcurrentHashMap<>();
+  private final Set<RegionId> unsent = ConcurrentHashMap.newKeySet();
+  private final Set<RegionId> unsaved = ConcurrentHashMap.newKeySet();
+
+  SiteDiagnosisStore(LiveAgents agents) {
+    this.agents = agents;
+  }
+
+  /** Takes every message of an agent, and ignores all but diagnoses. */
+  public void onAgentMessage(AgentMessage message, Instant at) {
+    if (message instanceof SiteDiagnosed report && agents.admits(report.region(), at)) {
+      known.merge(
+          report.region(),
+          List.of(new ReceivedDiagnosis(report, at)),
+          (old, added) ->
+              Stream.concat(
+                      added.stream(),
+                      old.stream()
+                          .filter(other -> !other.report().agentId().equals(report.agentId())))
+                  .limit(MOST_AGENTS)
+                  .toList());
+      unsaved.add(report.region());
+    }
+  }
+
+  void forget(RegionId region) {
+    known.remove(region);
+    unsaved.add(region);
+  }
+
+  public void request(RegionId region, Instant now) {
+    requests.put(region, now);
+    unsent.add(region);
+  }
+
+  /** Sends each new request once. The topic keeps it for a site that is offline. */
+  public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
+    for (RegionId region : List.copyOf(unsent)) {
+      unsent.remove(region);
+      sites.accept(
+          region,
+          new ViewMessage.DiagnosisWanted(
+              requests.getOrDefault(region, Instant.EPOCH).toEpochMilli()));
+    }
+  }
+
+  /** Returns the stored results, without asking the site. */
+  public RegionLogsJson of(RegionId region, Instant now) {
+    Instant asked = requests.getOrDefault(region, Instant.EPOCH);
+    List<AgentLogJson> results =
+        known.getOrDefault(region, List.of()).stream().map(one -> json(one, asked, now)).toList();
+    long answers = results.stream().filter(AgentLogJson::answered).count();
+    boolean isWaiting =
+        asked.plus(ANSWER_TIME).isAfter(now)
+            && answers < Math.min(MOST_AGENTS, agents.aliveIn(region, now).size());
+    return new RegionLogsJson(region, isWaiting, results);
+  }
+
+  private AgentLogJson json(ReceivedDiagnosis received, Instant asked, Instant now) {
+    SiteDiagnosed report = received.report();
+    return new AgentLogJson(
+        report.agentId(),
+        agents.isAlive(new AgentName(report.region(), report.agentId()), now),
+        report.request() != 0 && report.request() == asked.toEpochMilli(),
+        received.at(),
+        report.checks().stream()
+            .map(check -> CheckJson.of(check, UntrustedText::inQuotes))
+            .toList(),
+        report.absences().stream().map(away -> json(away, report.region())).toList(),
+        report.log().stream().map(UntrustedText::inQuotes).toList());
+  }
+
+  private static AbsenceJson json(AwayPeriod away, RegionId region) {
+    String detail = away.detail().map(text -> "; " + text.by(region)).orElse("");
+    return new AbsenceJson(
+        OpenEnum.of(away.cause()), away.from(), away.until(), away.cause().words() + detail);
+  }
+
+  /**
+   * Loads the diagnoses from the directory, and saves them there until the result is closed. Must
+   * be called after the journal is read, and before the first message.
+   */
+  public AutoCloseable persistIn(Path directory) throws IOException {
+    for (Path file : Directories.list(directory)) {
+      // The site's next report replaces a damaged file.
+      StateFile.shared(file, RegionDiagnoses.class)
+          .readOrEmpty()
+          .filter(saved -> !agents.isRemoved(saved.region()))
+          .ifPresent(saved -> known.put(saved.region(), saved.agents()));
+    }
+    BackgroundScheduler saving = new BackgroundScheduler("diagnoses");
+    saving.repeat(SAVE_EVERY, SAVE_EVERY, () -> save(directory));
+    return () -> {
+      saving.close();
+      save(directory);
+    };
+  }
+
+  /** Writes the regions that have changed, and deletes the files of removed ones. */
+  private synchronized void save(Path directory) {
+    for (RegionId region : List.copyOf(unsaved)) {
+      unsaved.remove(region);
+      Path file = directory.resolve(region + ".json");
+      List<ReceivedDiagnosis> results = known.get(region);
+      try {
+        if (results == null) {
+          Files.deleteIfExists(file);
+        } else {
+          StateFile.shared(file, RegionDiagnoses.class).write(new RegionDiagnoses(region, results));
+        }
+      } catch (IOException e) {
+        unsaved.add(region);
+      }
+    }
+  }
+}

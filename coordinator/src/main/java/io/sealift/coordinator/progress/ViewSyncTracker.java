@@ -1,0 +1,260 @@
+package io.sealift.coordinator.progress;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.SitesJson.SiteAgentJson;
+import io.sealift.protocol.api.SitesJson.SiteJson;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.ViewApplied;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.schedule.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The view that each site should serve, and the views that its agents report. Thread-safe. */
+public final class ViewSyncTracker {
+  /**
+   * How long a request waits for sites to confirm a view: enough for a round trip on a slow link.
+   */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  /** The limit of agents listed for a site, because a host tries them one after another. */
+  private static final int LISTED_AGENTS = 8;
+
+  /** An agent counts as gone when the others of its region have outlived it by this time. */
+  private static final Duration GONE = Duration.ofDays(1);
+
+  /**
+   * A site that may serve an older view.
+   *
+   * @param reason completes the sentence "the site is behind, because …"
+   * @param since when this coordinator first knew it
+   */
+  public record SiteLag(String reason, Instant since) {}
+
+  /** The view that a site should serve, or else the reason why it keeps its last view. */
+  private record DesiredView(Optional<String> viewId, Optional<String> whyKept, Instant since) {}
+
+  private record Report(ViewApplied view, Instant at) {}
+
+  private record SyncWaiter(long number, Set<RegionId> regions, CompletableFuture<Void> answer) {}
+
+  private final LiveAgents agents;
+  private final Map<RegionId, DesiredView> wanted = new HashMap<>();
+  // Each region's reports, the oldest first.
+  private final Map<RegionId, Map<AgentId, Report>> reports = new HashMap<>();
+  private final Queue<SyncWaiter> open = new ConcurrentLinkedQueue<>();
+  private long questions;
+  private boolean isFollowed;
+  private Optional<Instant> computedAt = Optional.empty();
+
+  ViewSyncTracker(LiveAgents agents) {
+    this.agents = agents;
+  }
+
+  /** Takes every message of an agent, and ignores all but reports about views. */
+  public synchronized void onAgentMessage(AgentMessage message, Instant at) {
+    if (message instanceof ViewApplied report) {
+      Map<AgentId, Report> known =
+          reports.computeIfAbsent(report.region(), region -> new LinkedHashMap<>());
+      known.remove(report.agentId());
+      known.put(report.agentId(), new Report(report, at));
+      if (known.size() > AgentRegistry.MOST_OF_REGION) {
+        known.remove(known.keySet().iterator().next());
+      }
+    }
+  }
+
+  public synchronized void setDesiredView(RegionId region, String viewId, Instant now) {
+    want(region, Optional.of(viewId), Optional.empty(), now);
+  }
+
+  /**
+   * Records that the site keeps its last view. The reason is empty if it has never had an agent.
+   */
+  public synchronized void keepLastView(RegionId region, Optional<String> reason, Instant now) {
+    want(region, Optional.empty(), reason, now);
+  }
+
+  private void want(
+      RegionId region, Optional<String> viewId, Optional<String> whyKept, Instant now) {
+    Instant since = behindWanted(region, now).map(SiteLag::since).orElse(now);
+    wanted.put(region, new DesiredView(viewId, whyKept, since));
+  }
+
+  /**
+   * Returns why the site lags, or empty if it has applied all changes that this coordinator knows.
+   */
+  public synchronized Optional<SiteLag> behind(RegionId region, Instant now) {
+    // If the wanted view itself is stale, a site that has it may still lack a withdrawal.
+    return behindWanted(region, now)
+        .or(
+            () ->
+                computedAt
+                    .filter(at -> !at.plus(PATIENCE).isAfter(now))
+                    .map(at -> new SiteLag("the coordinator is still computing its view", at)));
+  }
+
+  private Optional<SiteLag> behindWanted(RegionId region, Instant now) {
+    @Nullable DesiredView view = wanted.get(region);
+    if (view == null) {
+      return Optional.empty();
+    }
+    return view.whyKept()
+        .or(() -> view.viewId().flatMap(id -> whyLacking(region, id, now)))
+        .map(text -> new SiteLag(text, view.since()));
+  }
+
+  private Optional<String> whyLacking(RegionId region, String viewId, Instant now) {
+    List<ViewApplied> serving = serving(region, now);
+    Optional<ViewApplied> lacking =
+        serving.stream().filter(agent -> !agent.viewId().equals(Optional.of(viewId))).findFirst();
+    if (!agents.isAlive(region, now)) {
+      if (!serving.isEmpty() && lacking.isEmpty()) {
+        return Optional.empty();
+      }
+      return agents
+          .needsUpgrade(region, now)
+          .or(() -> Optional.of("it has no contact with the head office"));
+    }
+    if (!isAwaited(region, now) && lacking.filter(agent -> runs(agent, now)).isPresent()) {
+      return Optional.of(
+          "it cannot save the changes: they hold, unless it restarts without its link");
+    }
+    return isAwaited(region, now)
+        ? Optional.of("its agents have not confirmed the changes yet")
+        : lacking.map(
+            agent ->
+                "its agent %s has no contact with the head office (a stopped agent counts for a day)"
+                    .formatted(agent.agentId()));
+  }
+
+  /**
+   * Returns the agents that hosts may use, the running ones first. A silent agent still serves its
+   * last view, unless it is gone or another one has its address.
+   */
+  private List<ViewApplied> serving(RegionId region, Instant now) {
+    List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
+    Collections.reverse(newestFirst);
+    Set<Endpoint> taken = new HashSet<>();
+    return newestFirst.stream()
+        .filter(report -> agents.admits(region, report.at()))
+        .filter(report -> report.at().plus(GONE).isAfter(newestFirst.get(0).at()))
+        .map(Report::view)
+        .filter(agent -> taken.add(agent.controlEndpoint()) || runs(agent, now))
+        .sorted(Comparator.comparing(agent -> !runs(agent, now)))
+        .toList();
+  }
+
+  private boolean runs(ViewApplied agent, Instant now) {
+    return agents.isAlive(new AgentName(agent.region(), agent.agentId()), now);
+  }
+
+  /** Whether a running agent should confirm a view soon. */
+  public synchronized boolean isAwaited(RegionId region, Instant now) {
+    @Nullable DesiredView view = wanted.get(region);
+    Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
+    return view != null
+        && view.whyKept().isEmpty()
+        && agents.aliveIn(region, now).stream()
+            .map(agent -> known.get(agent.agentId()))
+            .anyMatch(
+                report ->
+                    report == null
+                        || view.viewId().isEmpty()
+                        || !report
+                            .view()
+                            .unsavedViewId()
+                            .or(report.view()::viewId)
+                            .equals(view.viewId()));
+  }
+
+  boolean isOverdue(RegionId region, Instant now) {
+    return isAwaited(region, now) && !isWorthWaiting(region, now);
+  }
+
+  /**
+   * Whether the site has lagged only briefly. A site that never confirms must not delay every
+   * command.
+   */
+  private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
+    return isAwaited(region, now)
+        && behind(region, now)
+            .filter(site -> site.since().plus(Backoff.VIEW.after(2)).isAfter(now))
+            .isPresent();
+  }
+
+  public synchronized SiteJson site(RegionId region, Instant now) {
+    return new SiteJson(
+        region,
+        serving(region, now).stream()
+            .limit(LISTED_AGENTS)
+            .map(
+                report ->
+                    new SiteAgentJson(
+                        report.controlEndpoint(), report.publicKey(), report.others()))
+            .toList(),
+        behind(region, now).map(SiteLag::reason));
+  }
+
+  /**
+   * Completes when the running agents of these regions have applied all changes so far, and at the
+   * latest after 3 seconds.
+   */
+  public synchronized CompletionStage<Void> whenApplied(Set<RegionId> regions) {
+    if (!isFollowed) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> answer = new CompletableFuture<>();
+    open.add(new SyncWaiter(++questions, regions, answer));
+    return answer.completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Signals that a publisher will call {@link #completeWaiters}. Until then, {@link #whenApplied}
+   * does not wait.
+   */
+  public synchronized void enableWaiting() {
+    isFollowed = true;
+  }
+
+  /** Counts the calls of {@link #whenApplied}. */
+  public synchronized long waiterSequence() {
+    return questions;
+  }
+
+  /**
+   * Records that the views were just computed, and completes those of the first {@code asked} calls
+   * of {@link #whenApplied} that no longer wait for a site.
+   */
+  public void completeWaiters(long asked, Instant now) {
+    synchronized (this) {
+      computedAt = Optional.of(now);
+    }
+    for (SyncWaiter question : open) {
+      if (question.number() <= asked
+          && question.regions().stream().noneMatch(region -> isWorthWaiting(region, now))) {
+        question.answer().complete(null);
+      }
+    }
+    open.removeIf(question -> question.answer().isDone());
+  }
+}

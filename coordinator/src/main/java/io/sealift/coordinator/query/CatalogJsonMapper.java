@@ -1,0 +1,205 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.rules.KeyDisplayNames;
+import io.sealift.coordinator.rules.OperationRules;
+import io.sealift.coordinator.state.CopyTask;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.KeyAlias;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.RegionKey;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Share;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SnapshotProfile;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageJson.ImageHold;
+import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.ShareJson;
+import io.sealift.protocol.api.SignatureJson;
+import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyRotation;
+import io.sealift.security.publisher.PublisherKey;
+import io.sealift.security.publisher.PublisherSignature;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Converts keys, snapshots, operations and shares to the REST API's records. */
+public final class CatalogJsonMapper {
+  private CatalogJsonMapper() {}
+
+  public static KeyJson key(ClusterState state, RegionKey known) {
+    KeyDescription key = known.description();
+    // The description of a region's own key is its reference.
+    KeyReference reference =
+        !known.isOfRegion()
+            ? KeyReference.of(key.keyId())
+            : key.description().equals(KeyReference.SERVICE.value())
+                ? KeyReference.SERVICE
+                : KeyReference.DEFAULT;
+    List<String> aliases =
+        state.references().aliasesOf(key.keyId()).stream().map(KeyAlias::name).toList();
+    return new KeyJson(
+        key.keyId(),
+        KeyDisplayNames.nameOf(state, reference),
+        key.region(),
+        OpenEnum.of(key.state()),
+        key.version(),
+        known.missingVersions().isEmpty() ? Optional.empty() : Optional.of(known.missingVersions()),
+        aliases,
+        key.description(),
+        key.createdAt(),
+        key.deletionAt(),
+        key.rotation().flatMap(KeyRotation::intervalSeconds),
+        key.rotation().flatMap(KeyRotation::nextAt),
+        key.owner());
+  }
+
+  static SnapshotJson snapshot(ClusterState state, Snapshot snapshot, long storedBytes) {
+    SnapshotProfile profile = SnapshotProfile.of(state, snapshot.snapshotId());
+    boolean encrypted = !snapshot.keyReference().equals(KeyReference.DEFAULT);
+    return new SnapshotJson(
+        snapshot.snapshotId(),
+        snapshot.region(),
+        snapshot.name(),
+        OpenEnum.of(status(state, snapshot)),
+        UnusableReason.of(state, snapshot).map(UnusableReason::reason),
+        snapshot.geometry().sizeBytes(),
+        storedBytes,
+        snapshot.digest(),
+        KeyDisplayNames.nameOf(state, snapshot.keyReference()),
+        encrypted ? Optional.of(OpenEnum.of(snapshot.keyReference())) : Optional.empty(),
+        snapshot.source().map(source -> source.region()),
+        snapshot.source().map(source -> source.snapshotId()),
+        profile.description(),
+        profile.retentionDays(),
+        List.copyOf(state.images().usingSnapshot(snapshot.snapshotId())),
+        snapshot.jobId(),
+        snapshot.createdAt());
+  }
+
+  private static SnapshotJson.Status status(ClusterState state, Snapshot snapshot) {
+    return SnapshotJson.Status.valueOf(
+        UnusableReason.of(state, snapshot)
+            .map(cause -> cause.status().name())
+            .orElse(snapshot.status().name()));
+  }
+
+  static ImageHold hold(Hold hold) {
+    return new ImageHold(
+        hold.holdId(), hold.diskId().toString(), hold.host(), hold.path(), hold.createdAt());
+  }
+
+  public static OperationJson operation(ClusterState state, Operation operation) {
+    OperationJson.Kind kind;
+    Optional<KeyId> keyId = Optional.empty();
+    Optional<ImageId> imageId = operation.image();
+    Optional<List<String>> lines = Optional.empty();
+    if (operation.kind() instanceof Operation.KeyChange change) {
+      kind = OperationJson.Kind.valueOf("KEY_" + change.action());
+      keyId = Optional.of(change.keyId());
+
+    } else if (operation.kind() instanceof Operation.Rebuild rebuild) {
+      kind =
+          rebuild.effect() == Operation.Effect.ADD
+              ? OperationJson.Kind.REBUILD
+              : OperationJson.Kind.REBUILD_DRY_RUN;
+      lines = Optional.of(rebuild.tally().lines());
+    } else if (operation.kind() instanceof Operation.StoreReplacement replacement) {
+      kind = OperationJson.Kind.STORE_REPLACEMENT;
+      lines = Optional.of(replacement.lines());
+    } else if (operation.kind() instanceof Operation.KeyRingReplacement replacement) {
+      kind =
+          replacement.effect() == Operation.Effect.ADD
+              ? OperationJson.Kind.KEY_RING_REPLACEMENT
+              : OperationJson.Kind.KEY_RING_REPLACEMENT_DRY_RUN;
+      lines = Optional.of(replacement.lines());
+    } else {
+      kind = OperationJson.Kind.VERIFICATION;
+    }
+    return new OperationJson(
+        operation.operationId(),
+        operation.account(),
+        OpenEnum.of(kind),
+        OpenEnum.of(operation.state()),
+        operation.region(),
+        operation.createdAt(),
+        OperationRules.whyNotCancellable(state, operation).isEmpty(),
+        keyId.isPresent()
+            ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
+            : imageId.flatMap(state::image).map(image -> image.version().toString()),
+        keyId,
+        imageId,
+        state.work().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
+            .flatMap(task -> task.outage().stream())
+            .map(CopyTask.Outage::reason)
+            .findFirst(),
+        operation.failure(),
+        operation.result(),
+        lines);
+  }
+
+  /** Returns all shares within a name. Only its owner sees them. */
+  static List<ShareJson> shares(ImageVersions named) {
+    if (!named.viewer().equals(named.id().account())) {
+      return List.of();
+    }
+    return Stream.concat(
+            Share.under(named.state(), Share.Subject.of(named.id())).stream()
+                .map(
+                    share ->
+                        new ShareJson(
+                            share.account(),
+                            share.subject().number(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            share.since())),
+            named
+                .newestFirst()
+                .flatMap(version -> named.images(version.id()))
+                .flatMap(image -> ofImage(named.state(), image)))
+        .toList();
+  }
+
+  private static Stream<ShareJson> ofImage(ClusterState state, Image image) {
+    return state.shares().naming(Share.Subject.of(image.imageId())).stream()
+        .map(
+            share ->
+                new ShareJson(
+                    share.account(),
+                    Optional.of(image.version().number()),
+                    Optional.of(image.imageId()),
+                    Optional.of(image.region()),
+                    share.since()));
+  }
+
+  /**
+   * Describes signatures. Empty if there are none.
+   *
+   * @param rule gives the keys their names
+   */
+  static Optional<List<SignatureJson>> signatures(
+      Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {
+    List<SignatureJson> described =
+        signatures
+            .map(
+                each ->
+                    new SignatureJson(
+                        each.signer(),
+                        rule.flatMap(own -> own.signerOf(each)).flatMap(PublisherKey::name),
+                        each.text(),
+                        each.armored()))
+            .toList();
+    return described.isEmpty() ? Optional.empty() : Optional.of(described);
+  }
+}

@@ -1,0 +1,66 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.model.CopyJobId;
+import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.api.OperationState;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Waits until operations or jobs have ended, according to this coordinator's view. Safe for use by
+ * many threads.
+ */
+public final class CompletionWaiter {
+  private static final long TIMEOUT_SECONDS = 8;
+  private final Map<CopyJobId, CompletableFuture<Entity>> waiting = new ConcurrentHashMap<>();
+  private final ClusterView view;
+
+  public CompletionWaiter(ClusterView view) {
+    this.view = view;
+  }
+
+  /** Returns the operation when it has ended. Fails with a {@code TimeoutException} after 8 s. */
+  public CompletionStage<Operation> ended(CopyJobId id) {
+    return end(id, Operation.KIND).thenApply(Operation.class::cast);
+  }
+
+  /** Completes when the job has ended, or after this time at the latest. Never fails. */
+  public CompletionStage<Boolean> jobEnded(CopyJobId id, Duration timeout) {
+    return end(id, CopyJob.KIND)
+        .handle((job, failure) -> job != null)
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private CompletableFuture<Entity> end(CopyJobId id, String kind) {
+    CompletableFuture<Entity> end =
+        waiting.computeIfAbsent(
+            id,
+            unseen -> new CompletableFuture<Entity>().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    // Looks up the job after the registration, so that an end between the two steps is not missed.
+    view.read(state -> state.find(kind + id)).ifPresent(this::seen);
+    return end.whenComplete((entity, problem) -> waiting.remove(id, end));
+  }
+
+  /** Must be called for each entity that the view has read from the journal. */
+  public void seen(Entity entity) {
+    if (entity instanceof Operation operation && operation.state() != OperationState.RUNNING) {
+      complete(operation.operationId(), entity);
+    } else if (entity instanceof CopyJob job && job.state() != JobState.RUNNING) {
+      complete(job.jobId(), entity);
+    }
+  }
+
+  private void complete(CopyJobId id, Entity ended) {
+    CompletableFuture<Entity> end = waiting.get(id);
+    if (end != null) {
+      end.completeAsync(() -> ended);
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The positions of waiting targets in the queue of their region, at one moment. The engine starts
+ * targets in the same order: by priority, then by waiting time, then by id.
+ */
+record QueuePositions(Map<TargetId, Integer> places) {
+  static QueuePositions of(ClusterState state) {
+    Map<RegionId, Integer> lengths = new HashMap<>();
+    Map<TargetId, Integer> places = new HashMap<>();
+    for (TargetId id : state.queue().next(Integer.MAX_VALUE)) {
+      places.put(id, lengths.merge(id.region(), 1, Integer::sum));
+    }
+    return new QueuePositions(places);
+  }
+
+  /** Returns 1 for the next target of its region. Empty if the target does not wait. */
+  Optional<Integer> of(TargetId id) {
+    return Optional.ofNullable(places.get(id));
+  }
+}

@@ -1,0 +1,184 @@
+package io.sealift.coordinator.query;
+
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.HubRouting;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.index.VaultProtectionIndex;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.KeyProtectionJson;
+import io.sealift.protocol.api.KeyProtectionJson.UnprotectedImage;
+import io.sealift.protocol.api.LinkJson;
+import io.sealift.protocol.api.LinkJson.LinkState;
+import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.ProgramJson;
+import io.sealift.protocol.api.ScrubJson;
+import io.sealift.protocol.api.StoreJson;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.LinkProbe;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.message.WriteProblem;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** Builds the REST API's records that describe the agents, store, keys and links of a region. */
+public final class RegionJsonMapper {
+  private static final int MAX_EXAMPLES = 10;
+
+  private RegionJsonMapper() {}
+
+  public static AgentJson agent(AgentRegistered agent, boolean alive) {
+    return new AgentJson(
+        agent.agentId(),
+        agent.region(),
+        ProgramJson.of(agent.program()),
+        OpenEnum.of(agent.blockEndpoint()),
+        OpenEnum.of(agent.controlEndpoint()),
+        UntrustedText.value(agent.certificateSha256()),
+        agent.slots(),
+        agent.freeSlots(),
+        agent.storeFreeBytes(),
+        agent.storeTotalBytes(),
+        UntrustedText.value(agent.sealEngine()),
+        agent.sealBytesPerSecond(),
+        agent.at(),
+        alive);
+  }
+
+  /** Returns the oldest release of a region's running agents, or else the last known one. */
+  public static Optional<ProgramJson> program(
+      ClusterState state, LiveAgents agents, RegionId region, Instant now) {
+    return agents.aliveIn(region, now).stream()
+        .map(AgentRegistered::program)
+        .reduce((one, other) -> one.version().isNewerThan(other.version()) ? other : one)
+        .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
+        .or(
+            () ->
+                agents.of(region).stream()
+                    .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
+                    .map(heard -> heard.agent().program()))
+        .map(ProgramJson::of);
+  }
+
+  /** Combines the reports of a region's running agents. Empty without agents. */
+  public static Optional<StoreJson> store(List<AgentRegistered> agents, boolean withLocation) {
+    return agents.stream()
+        .findFirst()
+        .map(AgentRegistered::storeStatus)
+        .map(
+            first ->
+                new StoreJson(
+                    OpenEnum.of(first.kind()),
+                    withLocation
+                        ? Optional.of(UntrustedText.value(first.location()))
+                        : Optional.empty(),
+                    first.singleAgentReason().map(why -> why.by(agents.get(0).region())),
+                    firstProblem(agents, agent -> agent.storeStatus().problem()),
+                    writeProblem(agents).map(WriteProblem::words)));
+  }
+
+  /** Returns why one of these agents cannot write. */
+  public static Optional<WriteProblem> writeProblem(List<AgentRegistered> agents) {
+    return agents.stream()
+        .flatMap(agent -> agent.storeStatus().writeProblem().stream())
+        .findFirst();
+  }
+
+  /**
+   * Combines the reports of a region's running agents, of which the weakest protection counts.
+   * Empty without agents.
+   */
+  public static Optional<KeyProtectionJson> keyProtection(
+      ClusterState state, List<AgentRegistered> agents, Predicate<AccountId> counted) {
+    return agents.stream()
+        .min(Comparator.comparing(agent -> agent.keyProtection().kind()))
+        .map(
+            weakest -> {
+              KeyProtection.Kind kind = weakest.keyProtection().kind();
+              Predicate<AccountId> owners = counted.and(any -> kind == KeyProtection.Kind.VAULT);
+              VaultProtectionIndex index = state.protection();
+              return new KeyProtectionJson(
+                  OpenEnum.of(kind),
+                  firstProblem(agents, agent -> agent.keyProtection().problem()),
+                  index.unprotectedImages(weakest.region(), owners),
+                  index.unprotectedSnapshots(weakest.region(), owners),
+                  index.someUnprotected(weakest.region(), owners, MAX_EXAMPLES).stream()
+                      .map(
+                          image ->
+                              new UnprotectedImage(
+                                  image.imageId(), image.version().toString(), image.account()))
+                      .toList());
+            });
+  }
+
+  /**
+   * Returns the first problem of the agents. Names the agent, unless all of them have a problem.
+   */
+  private static Optional<String> firstProblem(
+      List<AgentRegistered> agents, Function<AgentRegistered, Optional<UntrustedText>> problem) {
+    boolean isCommon = agents.stream().map(problem).allMatch(Optional::isPresent);
+    return agents.stream()
+        .flatMap(
+            agent ->
+                problem
+                    .apply(agent)
+                    .map(
+                        why ->
+                            isCommon ? why.by(agent.region()) : why.by("agent " + agent.agentId()))
+                    .stream())
+        .findFirst();
+  }
+
+  /** Returns the links that copies may use between regions with agents, ordered by source. */
+  public static List<LinkJson> links(ClusterState state, LiveAgents agents, Instant now) {
+    List<RegionId> running =
+        state.regions().stream().filter(region -> agents.isAlive(region, now)).toList();
+    return running.stream()
+        .flatMap(
+            source ->
+                running.stream()
+                    .filter(
+                        target ->
+                            !target.equals(source) && HubRouting.isDirect(state, source, target))
+                    .map(
+                        target ->
+                            link(source, target, agents.links().between(source, target, now))))
+        .toList();
+  }
+
+  private static LinkJson link(RegionId source, RegionId target, Optional<LinkProbe> probe) {
+    Optional<LinkProbe> open = probe.filter(found -> found.problem().isEmpty());
+    return new LinkJson(
+        source,
+        target,
+        OpenEnum.of(
+            open.isPresent()
+                ? LinkState.OPEN
+                : probe.isPresent() ? LinkState.CLOSED : LinkState.UNKNOWN),
+        probe.map(LinkProbe::address).map(OpenEnum::of),
+        probe.flatMap(LinkProbe::problem).map(why -> why.by(target)),
+        open.map(LinkProbe::roundTripMicros),
+        open.flatMap(LinkProbe::bytesPerSecond));
+  }
+
+  static ScrubJson scrub(ClusterState state, RegionId region) {
+    Scrub scrub = Scrub.of(state, region);
+    boolean running = scrub.pass().isPresent() || state.work().hasStep(scrub);
+    return new ScrubJson(
+        scrub.everySeconds(),
+        scrub.bytesPerSecond(),
+        running,
+        running ? Optional.empty() : state.health().dueAt(scrub),
+        scrub.last().map(Scrub.FinishedPass::endedAt),
+        scrub.last().map(Scrub.FinishedPass::unchecked).orElse(0L));
+  }
+}

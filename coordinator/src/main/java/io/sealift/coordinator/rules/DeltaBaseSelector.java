@@ -1,0 +1,312 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.BaseJson;
+import io.sealift.protocol.message.SourceSnapshot;
+import io.sealift.protocol.message.TransferMode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Finds the disk in a target region that probably shares the most data with a disk to copy or
+ * import. A bad choice costs time, but the result is the same.
+ *
+ * <p>A sender sees which of its pages the older version has, and the key that imported the source
+ * chose those pages and sees the traffic. So a disk of another name is chosen only if both may read
+ * it anyway. An equal disk needs only the key's right, because the sender is asked for no page.
+ */
+public record DeltaBaseSelector(ClusterState state) {
+  /** The most versions or snapshots that are compared, to bound the time of one decision. */
+  private static final int MAX_CANDIDATES = 200;
+
+  /** The least fraction of common data that a base needs. Less is not worth indexing the base. */
+  private static final double MIN_SHARE = 0.05;
+
+  /**
+   * The nearest version wins unless another name shares this much more, because sketches are
+   * samples.
+   */
+  private static final double MARGIN = 0.2;
+
+  /**
+   * A disk that a region will receive.
+   *
+   * @param versions the versions of the copy and then of its source; none for a single snapshot
+   * @param position the disk's position in the image
+   * @param content the disk, or another one with the same plain bytes
+   * @param senderMayRead whether a snapshot may be searched without limits
+   */
+  private record IncomingDisk(
+      AccountId account,
+      RegionId target,
+      List<VersionId> versions,
+      int position,
+      Snapshot content,
+      Predicate<Snapshot> senderMayRead) {}
+
+  /**
+   * Returns the older version for one disk of a copy, from its present source. Empty if there is
+   * none, or if the copy crosses no link.
+   */
+  public Optional<SnapshotId> ofCopy(TargetCopy target, int position, Snapshot copy) {
+    return copy.source()
+        .map(SourceSnapshot::region)
+        .filter(source -> !source.equals(target.region()) && target.transfer() != TransferMode.FULL)
+        .map(source -> disk(target, position, copy, other -> maySearch(target, source, other)))
+        .flatMap(this::ofCopy)
+        .map(Snapshot::snapshotId);
+  }
+
+  private Optional<Snapshot> ofCopy(IncomingDisk disk) {
+    return equal(disk)
+        .filter(
+            other ->
+                disk.senderMayRead().test(other)
+                    || importerMayRead(disk.account(), disk.versions(), other).orElse(false))
+        .findFirst()
+        .or(() -> mostSimilar(disk));
+  }
+
+  /** Whether the key that imported the source may read a copy of the disk. Empty if no key did. */
+  private Optional<Boolean> importerMayRead(
+      AccountId account, List<VersionId> versions, Snapshot disk) {
+    return versions.stream()
+        .reduce((copy, source) -> source)
+        .flatMap(source -> Version.of(state, source).importer())
+        .map(
+            importer ->
+                Stream.concat(
+                        Stream.of(disk), state.health().copiesOf(disk, Snapshot.Status.AVAILABLE))
+                    .flatMap(copy -> seenImages(account, copy.snapshotId()))
+                    .anyMatch(
+                        image ->
+                            state
+                                .account(account)
+                                .filter(own -> own.covers(importer.accessKeyId(), image))
+                                .isPresent()));
+  }
+
+  /**
+   * Returns the older version for one disk of an import: the one that the disk has, or else the
+   * best one. Empty if there is none, or if the import must send all blocks.
+   *
+   * @param isInScope whether the scope of the access key that uploads covers an image
+   */
+  public Optional<SnapshotId> ofImport(
+      TargetCopy target, int position, Snapshot imported, Predicate<Image> isInScope) {
+    // The base must not be another account's image, because a ticket could outlive the share.
+    Predicate<Snapshot> mayRead =
+        other ->
+            other.account().equals(target.account())
+                && state.imagesOf(other.snapshotId()).anyMatch(isInScope);
+    IncomingDisk disk = disk(target, position, imported, mayRead);
+    if (target.transfer() == TransferMode.FULL) {
+      return Optional.empty();
+    }
+    return imported
+        .base()
+        .flatMap(state::snapshot)
+        .filter(mayRead)
+        .or(() -> equal(disk).filter(mayRead).findFirst())
+        .or(() -> mostSimilar(disk).filter(mayRead))
+        .map(Snapshot::snapshotId);
+  }
+
+  private IncomingDisk disk(
+      TargetCopy target, int position, Snapshot disk, Predicate<Snapshot> senderMayRead) {
+    return new IncomingDisk(
+        target.account(), target.region(), versions(target), position, disk, senderMayRead);
+  }
+
+  private List<VersionId> versions(TargetCopy target) {
+    Optional<Image> image = target.image(state);
+    Optional<Image> source =
+        image.flatMap(Image::source).flatMap(found -> state.image(found.imageId()));
+    return Stream.concat(image.stream(), source.stream()).map(Image::version).distinct().toList();
+  }
+
+  /** Returns the older version that each disk of a planned copy would use. */
+  public List<SnapshotId> planned(AccountId account, CopyPlan plan, CopyPlan.Target target) {
+    RegionId to = target.region();
+    if (!target.bases().isEmpty()
+        || target.transfer() == TransferMode.FULL
+        || to.equals(plan.sourceRegion())) {
+      return target.bases();
+    }
+
+    RegionId sender =
+        HubRouting.between(state, plan.sourceRegion(), to).orElse(plan.sourceRegion());
+    List<Snapshot> sources = plan.sourceSnapshots();
+    List<VersionId> versions =
+        Stream.concat(target.version().stream(), plan.sourceImage().map(Image::version).stream())
+            .distinct()
+            .toList();
+    return IntStream.range(0, sources.size())
+        .mapToObj(
+            i ->
+                new IncomingDisk(
+                    account,
+                    to,
+                    versions,
+                    i,
+                    sources.get(i),
+                    other -> maySearch(account, versions, sender, other)))
+        .flatMap(disk -> ofCopy(disk).stream())
+        .map(Snapshot::snapshotId)
+        .toList();
+  }
+
+  /**
+   * Returns the source's copy of a target's older version, if a patch may use any of its bytes. A
+   * hub has kept the patch against the older version of its own copy, so that one comes first.
+   */
+  public Optional<SnapshotId> atSender(TargetCopy target, SourceSnapshot source, Snapshot disk) {
+    Optional<SnapshotId> own = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
+    return maySearch(target, source.region(), disk)
+        ? copiesIn(source.region(), disk)
+            .map(Snapshot::snapshotId)
+            .min(
+                Comparator.<SnapshotId, Boolean>comparing(id -> !own.equals(Optional.of(id)))
+                    .thenComparing(Comparator.naturalOrder()))
+        : Optional.empty();
+  }
+
+  /** Whether a copy from this region may use a disk under any name, and any of its bytes. */
+  private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
+    return maySearch(target.account(), versions(target), sender, disk);
+  }
+
+  private boolean maySearch(
+      AccountId account, List<VersionId> versions, RegionId sender, Snapshot disk) {
+    return copiesIn(sender, disk).findAny().isPresent()
+        && importerMayRead(account, versions, disk).orElse(true);
+  }
+
+  /**
+   * Returns the region's usable copies of a disk. They must have the same origin: an equal digest
+   * is not enough, because a colluding region and importer can claim any digest.
+   */
+  private Stream<Snapshot> copiesIn(RegionId region, Snapshot disk) {
+    return state
+        .health()
+        .copiesOf(disk, Snapshot.Status.AVAILABLE)
+        .filter(copy -> copy.region().equals(region) && UnusableReason.of(state, copy).isEmpty());
+  }
+
+  /** Names an older version for an account. Empty if it is deleted, or no longer shared. */
+  public Optional<BaseJson> describe(AccountId account, SnapshotId base) {
+    return seenImages(account, base)
+        .findFirst()
+        .map(
+            image ->
+                new BaseJson(
+                    image.imageId().value(),
+                    (image.account().equals(account) ? "" : image.account() + "/")
+                        + image.version()))
+        .or(
+            () ->
+                state
+                    .snapshot(base)
+                    .filter(disk -> disk.account().equals(account))
+                    .map(disk -> new BaseJson(base.value(), base.value())));
+  }
+
+  /** Returns the images with this disk that the account owns, or that are shared with it. */
+  private Stream<Image> seenImages(AccountId account, SnapshotId disk) {
+    return state
+        .imagesOf(disk)
+        .filter(image -> state.images().relation(account, image).isPresent());
+  }
+
+  private Stream<Snapshot> equal(IncomingDisk disk) {
+    return state
+        .contents()
+        .equalIn(disk.account(), disk.target(), disk.content())
+        .filter(
+            other ->
+                other.account().equals(disk.account())
+                    || seenImages(disk.account(), other.snapshotId()).findAny().isPresent())
+        .filter(other -> isUsable(other, disk));
+  }
+
+  /** The nearest version of the same name wins, unless the sketches show a better disk. */
+  private Optional<Snapshot> mostSimilar(IncomingDisk disk) {
+    Optional<Snapshot> sameName =
+        (disk.versions().isEmpty()
+                ? sameName(disk)
+                : disk.versions().stream().flatMap(version -> nearest(disk, version)))
+            .filter(other -> other.account().equals(disk.account()) && isUsable(other, disk))
+            .findFirst();
+    Optional<Snapshot> best = sameName;
+    double most = sameName.map(other -> share(disk, other).orElse(1.0) + MARGIN).orElse(0.0);
+    for (Snapshot other :
+        state.contents().similarIn(disk.account(), disk.target(), disk.content()).toList()) {
+      double share = share(disk, other).orElseThrow();
+      if (share > Math.max(most, MIN_SHARE)
+          && isUsable(other, disk)
+          && disk.senderMayRead().test(other)) {
+        best = Optional.of(other);
+        most = share;
+      }
+    }
+    return best;
+  }
+
+  /**
+   * Estimates the fraction of the disk's data that the other disk contains. The other's sketch is
+   * capped at its stored size, so that a forged sketch cannot claim more.
+   */
+  private Optional<Double> share(IncomingDisk disk, Snapshot other) {
+    long pages = state.segments().plainBytes(other.snapshotId()) / PageHasher.BYTES + 1;
+    return disk.content()
+        .sketch()
+        .flatMap(sketch -> other.sketch().map(claim -> sketch.shareIn(claim.atMost(pages))));
+  }
+
+  private Stream<Snapshot> sameName(IncomingDisk disk) {
+    String name = disk.content().name();
+    return state.snapshots().newest(disk.account(), disk.target()).stream()
+        .limit(MAX_CANDIDATES)
+        .filter(candidate -> !name.isEmpty() && candidate.name().equals(name));
+  }
+
+  /**
+   * Returns the target region's disks of the same name, by distance from this version. Of two
+   * versions that are equally near, the older one is first.
+   */
+  private Stream<Snapshot> nearest(IncomingDisk disk, VersionId version) {
+    ImageVersions named = new ImageVersions(state, version.nameId());
+    return state
+        .names()
+        .numbers(version.nameId())
+        .dropWhile(number -> number > version.number() + MAX_CANDIDATES / 2)
+        .limit(MAX_CANDIDATES)
+        .sorted(
+            Comparator.<Integer, Integer>comparing(number -> Math.abs(number - version.number()))
+                .thenComparing(Comparator.naturalOrder()))
+        .flatMap(number -> named.in(version.nameId().version(number), disk.target()).stream())
+        .filter(image -> image.snapshots().size() > disk.position())
+        .flatMap(image -> state.snapshot(image.snapshots().get(disk.position())).stream());
+  }
+
+  private boolean isUsable(Snapshot candidate, IncomingDisk disk) {
+    return candidate.status() == Snapshot.Status.AVAILABLE
+        && candidate.geometry().hasSameBlocksAs(disk.content().geometry())
+        && UnusableReason.ofAccess(state, candidate).isEmpty();
+  }
+}

@@ -1,0 +1,170 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SourceOverride;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.JobKind;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The routes of copies. A region with a hub fetches only from it. */
+public final class HubRouting {
+  /** A copy takes at most three hops. */
+  private static final int MAX_HUBS = 2;
+
+  private HubRouting() {}
+
+  /** Returns the hub between a source and a target. Empty if the target reads the source. */
+  public static Optional<RegionId> between(ClusterState state, RegionId source, RegionId target) {
+    return RegionSettings.of(state, target)
+        .via()
+        .filter(hub -> !hub.equals(source) && !source.equals(target));
+  }
+
+  /**
+   * Returns the hub of a job's new target. A repair has none, because it has chosen its source
+   * already.
+   */
+  public static Optional<SourceOverride> hop(ClusterState state, CopyJob job, RegionId target) {
+    if (job.kind() == JobKind.REPAIR) {
+      return Optional.empty();
+    }
+    return job.sourceRegion()
+        .flatMap(source -> between(state, source, target))
+        .map(SourceOverride::waitingFor);
+  }
+
+  /** Returns the regions that the bytes pass, up to the target. The first one has them already. */
+  public static List<RegionId> route(ClusterState state, List<Snapshot> disks, RegionId target) {
+    RegionId source = disks.get(0).region();
+    List<RegionId> route =
+        new ArrayList<>(
+            between(state, source, target)
+                .map(
+                    hub ->
+                        copyIn(state, hub, disks).isPresent()
+                            ? List.of(hub)
+                            : route(state, disks, hub))
+                .orElse(List.of(source)));
+    route.add(target);
+    return route;
+  }
+
+  /** Whether the target may read from the source. */
+  public static boolean isDirect(ClusterState state, RegionId source, RegionId target) {
+    return between(state, source, target).isEmpty();
+  }
+
+  /** Returns the hub's healthy disks with the same plain bytes and owner, if it has all. */
+  public static Optional<List<Snapshot>> copyIn(
+      ClusterState state, RegionId hub, List<Snapshot> disks) {
+    List<Snapshot> found =
+        disks.stream()
+            .flatMap(
+                disk ->
+                    state
+                        .health()
+                        .copiesOf(disk, Snapshot.Status.AVAILABLE)
+                        .filter(
+                            copy ->
+                                copy.region().equals(hub)
+                                    && copy.prepared().isPresent()
+                                    && UnusableReason.of(state, copy).isEmpty())
+                        .min(Comparator.comparing(Snapshot::snapshotId))
+                        .stream())
+            .toList();
+    return found.size() == disks.size() ? Optional.of(found) : Optional.empty();
+  }
+
+  /**
+   * Whether a job brings one of these disks to the hub: a copy, a repair, or an import that fills
+   * their version. Other imports do not count, because they only claim their digests.
+   */
+  public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
+    Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
+    return state
+        .references()
+        .targetsIn(hub)
+        .filter(target -> target.account().equals(disks.get(0).account()))
+        .flatMap(target -> target.snapshots().stream())
+        .flatMap(id -> state.snapshot(id).stream())
+        .anyMatch(disk -> origins.contains(disk.origin()));
+  }
+
+  /**
+   * Refuses a target unless its hub stores the disks or will get them. An image goes only to
+   * regions that a user has named.
+   *
+   * @throws RefusedException with {@code NOT_AT_HUB}
+   */
+  public static void requireAtHub(
+      ClusterState state,
+      String field,
+      List<Snapshot> disks,
+      RegionId target,
+      List<RegionId> named) {
+    Optional<RegionId> lacking =
+        between(state, disks.get(0).region(), target)
+            .filter(
+                hub ->
+                    !named.contains(hub)
+                        && copyIn(state, hub, disks).isEmpty()
+                        && !isComing(state, hub, disks));
+    if (lacking.isPresent()) {
+      throw new RefusedException(
+          RefusalReason.NOT_AT_HUB, field, target, lacking.get(), lacking.get());
+    }
+  }
+
+  /** Whether other regions fetch from this one. */
+  public static boolean isHub(ClusterState state, RegionId region) {
+    return !behind(state, region).isEmpty();
+  }
+
+  public static List<RegionId> behind(ClusterState state, RegionId hub) {
+    return state.regions().stream()
+        .filter(region -> RegionSettings.of(state, region).via().equals(Optional.of(hub)))
+        .toList();
+  }
+
+  /**
+   * Refuses cycles, and routes of more than three hops.
+   *
+   * @throws RefusedException with {@code INVALID}
+   */
+  public static void requireShortRoutes(ClusterState state) {
+    for (RegionId region : state.regions()) {
+      List<RegionId> chain =
+          Stream.iterate(
+                  Optional.of(region),
+                  Optional::isPresent,
+                  next -> next.flatMap(one -> RegionSettings.of(state, one).via()))
+              .limit(MAX_HUBS + 2)
+              .map(Optional::orElseThrow)
+              .toList();
+      if (chain.lastIndexOf(region) > 0) {
+        throw RefusedException.invalid("via", region + " would fetch through itself");
+      }
+      if (chain.size() > MAX_HUBS + 1 && Set.copyOf(chain).size() == chain.size()) {
+        throw RefusedException.invalid(
+            "via",
+            "would give %s, but a route has at most %d hubs"
+                .formatted(
+                    chain.stream().map(RegionId::value).collect(Collectors.joining(" via ")),
+                    MAX_HUBS));
+      }
+    }
+  }
+}

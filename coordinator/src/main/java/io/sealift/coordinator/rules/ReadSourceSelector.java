@@ -1,0 +1,148 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.DigestMismatch;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusedException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Decides where a VM or a URL reads an image now: in the image itself, or in the source of its
+ * unfinished copy.
+ */
+public final class ReadSourceSelector {
+  private static final String FIELD = "imageId";
+
+  private ReadSourceSelector() {}
+
+  /**
+   * Returns the image to read. It may be damaged, because its other blocks are still right.
+   *
+   * @param mayRead whether the caller could read an image by itself. The source of a failed copy
+   *     stays open only for such callers, and while linked disks hold the copy
+   * @throws RefusedException with {@code UNAVAILABLE} if readers should wait, and with any other
+   *     reason if their reads must fail
+   */
+  public static Image of(ClusterState state, Image image, Predicate<Image> mayRead) {
+    requireEnabledKey(state, image);
+    Image source =
+        image.isFinished()
+            ? image
+            : image
+                .source()
+                .flatMap(from -> atHub(state, image).or(() -> state.image(from.imageId())))
+                .filter(from -> state.images().relation(image.account(), from).isPresent())
+                .filter(
+                    from ->
+                        image.isBeingCreated()
+                            || !Hold.on(state, image.imageId()).isEmpty()
+                            || mayRead.test(from))
+                .orElse(image);
+    requireEnabledKey(state, source);
+    Optional<UnusableReason> outage = UnusableReason.ofRegion(state, source.region());
+    if (outage.isPresent()) {
+      throw RefusedException.unavailable(FIELD, outage.get().reason());
+    }
+    requireNoWaitForRepair(state, image, source);
+    ImageUsabilityRules.requireReadable(state, source);
+    return source;
+  }
+
+  /**
+   * Returns why a site must not serve a finished image. Faults of its store and its key ring do not
+   * count, because the site knows better than the journal when they end.
+   */
+  public static Optional<Refusal> refusalAtSite(ClusterState state, Image image) {
+    try {
+      requireEnabledKey(state, image);
+      requireNoWaitForRepair(state, image, image);
+      if (image.status() == ImageStatus.LOST) {
+        ImageUsabilityRules.require(state, image);
+      }
+      return Optional.empty();
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal());
+    }
+  }
+
+  private static void requireNoWaitForRepair(ClusterState state, Image image, Image source) {
+    if (source.status() == ImageStatus.LOST && !Hold.on(state, image.imageId()).isEmpty()) {
+      throw RefusedException.unavailable(
+          FIELD, "the region has lost the image; repair it, or copy it again");
+    }
+  }
+
+  /**
+   * Returns the source, unless the reader has reported wrong bytes from it. Then it prefers a copy
+   * with the same digests that the reader may read by itself, and that answers. Without one, the
+   * source stays, because its other blocks may be right, and the reader checks each one.
+   */
+  public static Image trusted(
+      ClusterState state,
+      Image source,
+      DigestMismatch.Reporter reader,
+      Predicate<Image> mayRead,
+      Predicate<RegionId> hasAgent) {
+    if (!reader.distrusts(state, source)) {
+      return source;
+    }
+    return copies(state, source)
+        .filter(copy -> mayRead.test(copy) && !reader.distrusts(state, copy))
+        .filter(copy -> copy.isFinished() && UnusableReason.of(state, copy).isEmpty())
+        .filter(copy -> hasAgent.test(copy.region()))
+        .min(
+            Comparator.<Image, Boolean>comparing(
+                    copy -> !HubRouting.isDirect(state, copy.region(), source.region()))
+                .thenComparing(Image::createdAt))
+        .orElse(source);
+  }
+
+  /** Returns the owner's images that have the same plain bytes in other snapshots. */
+  private static Stream<Image> copies(ClusterState state, Image image) {
+    List<DiskDigest> digests = image.disks(state).map(Snapshot::digest).toList();
+    return image
+        .disks(state)
+        .limit(1)
+        .flatMap(disk -> state.health().copiesOf(disk, Snapshot.Status.AVAILABLE))
+        .flatMap(disk -> state.images().usingSnapshot(disk.snapshotId()).stream())
+        .flatMap(id -> state.image(id).stream())
+        .filter(copy -> copy.disks(state).map(Snapshot::digest).toList().equals(digests));
+  }
+
+  /**
+   * Returns the hub's image with the same disks, because a region behind a hub may not reach the
+   * job's source.
+   */
+  private static Optional<Image> atHub(ClusterState state, Image image) {
+    return state
+        .target(new TargetId(image.jobId(), image.region()))
+        .flatMap(TargetCopy::hubCopy)
+        .flatMap(
+            copy ->
+                copy.images().stream()
+                    .flatMap(id -> state.image(id).stream())
+                    .filter(other -> other.snapshots().equals(copy.disks()))
+                    .findFirst());
+  }
+
+  /**
+   * Checks the key directly, because {@code Unusable} ignores the key of an unfinished image, and
+   * reports an outage before a disabled key.
+   */
+  private static void requireEnabledKey(ClusterState state, Image image) {
+    UnusableReason.ofKey(state, image).ifPresent(cause -> ImageUsabilityRules.refuse(image, cause));
+  }
+}

@@ -1,0 +1,362 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.command.CopyOption;
+import io.sealift.coordinator.state.ClockReading;
+import io.sealift.coordinator.state.DigestMismatch;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageStatuses;
+import io.sealift.coordinator.state.RegionAbsence;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetId;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.UnknownStore;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.ReadableTime;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.protocol.message.KeyState;
+import io.sealift.protocol.message.TransferMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Says how a rule gets a version to a region, or why it cannot now. The engine follows the answer,
+ * and users see it.
+ *
+ * @param hasAgent whether a region has a running agent
+ * @param isClosed whether the link from a source to a target is closed
+ */
+public record ReplicationPlanner(
+    ImageVersions named,
+    ReplicationRule rule,
+    CatalogPolicy policy,
+    Predicate<RegionId> hasAgent,
+    BiPredicate<RegionId, RegionId> isClosed,
+    Instant now) {
+
+  /** The pauses after failures. The last one repeats. */
+  private static final List<Duration> PAUSES =
+      Stream.of(1, 5, 30, 60).map(Duration::ofMinutes).toList();
+
+  /** The state of one version in one region. */
+  public sealed interface ReplicaStatus {}
+
+  /** The region has a usable image. */
+  public record Present() implements ReplicaStatus {}
+
+  /** A running job is creating the region's image. */
+  public record Running() implements ReplicaStatus {}
+
+  /** A copy can start, unless the region has no agent or is busy with another version. */
+  public record ReadyToStart(CopyPlan plan, int tries) implements ReplicaStatus {}
+
+  /**
+   * No copy can start now.
+   *
+   * @param reason one line for users
+   */
+  public record Blocked(String reason, boolean needsUser, Optional<Remedy> remedy)
+      implements ReplicaStatus {
+    public Blocked(String reason, boolean needsUser) {
+      this(reason, needsUser, Optional.empty());
+    }
+
+    Blocked(String reason, Remedy remedy) {
+      this(reason, true, Optional.of(remedy));
+    }
+  }
+
+  private ClusterState state() {
+    return named.state();
+  }
+
+  /** Returns those of the regions that will not get the version unless a user acts, in order. */
+  public Map<RegionId, Blocked> stuckRegions(VersionId version, List<RegionId> regions) {
+    Map<RegionId, Blocked> stuck = new TreeMap<>();
+    for (RegionId region : regions) {
+      if (status(version, region) instanceof Blocked blocked && blocked.needsUser()) {
+        stuck.put(region, blocked);
+      }
+    }
+    return stuck;
+  }
+
+  /** Says that a required region or its hub is absent, and what follows for releases. */
+  public Optional<Blocked> absence(VersionId version, RegionId region) {
+    Optional<RegionId> unjoined = AwaitedRegions.unjoinedOnRouteTo(state(), region);
+    if (unjoined.isPresent()) {
+      return Optional.of(
+          new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
+    }
+    return longestAbsence(region)
+        .map(absence -> new Blocked(words(absence, region) + effect(version, region), false));
+  }
+
+  private Optional<RegionAbsence> longestAbsence(RegionId region) {
+    if (!rule.covers(region) || rule.optional().contains(region)) {
+      return Optional.empty();
+    }
+    return RegionAbsence.onRouteTo(state(), region).min(Comparator.comparing(RegionAbsence::since));
+  }
+
+  private static String words(RegionAbsence absence, RegionId region) {
+    return (absence.region().equals(region) ? "the region" : "its hub " + absence.region())
+        + " is offline";
+  }
+
+  private String effect(VersionId version, RegionId region) {
+    boolean isReleased = named.find(version.number()).filter(named::isReleased).isPresent();
+    return AwaitedRegions.leavesOut(state(), rule, region)
+        ? "; releases leave it out"
+        : (isReleased ? "; only later releases wait for it" : "; releases wait for it")
+            + waitEnd(region).map(end -> " until " + ReadableTime.utc(end)).orElse("");
+  }
+
+  /** Returns when releases stop waiting for a region that is absent, or whose hub is. */
+  public Optional<Instant> waitEnd(RegionId region) {
+    return longestAbsence(region)
+        .map(absence -> ClockReading.timeOfDay(state(), absence.since()))
+        .flatMap(since -> rule.maxWaitSeconds().map(since::plusSeconds));
+  }
+
+  /** Says that the region's bandwidth limit allows no copy at any time. */
+  public Optional<Blocked> switchedOff(RegionId region) {
+    BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
+    Optional<String> why = calendar.whyOff(region, now);
+    if (why.isEmpty() || calendar.nextChange(now).isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(new Blocked(why.get(), false));
+  }
+
+  /** Returns why a release waits for the region, unless it only waits for a copy that works. */
+  public Optional<Blocked> releaseBlocker(VersionId version, RegionId region) {
+    Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
+    return longestAbsence(region)
+        .map(absence -> new Blocked(words(absence, region), false))
+        .or(() -> switchedOff(region))
+        .or(
+            () ->
+                last.isPresent() && status(version, region) instanceof Blocked failed
+                    ? Optional.of(failed)
+                    : last.filter(copy -> copy.tries() > 1)
+                        .map(copy -> new Blocked("its copy has failed, and runs again", false)));
+  }
+
+  public ReplicaStatus status(VersionId version, RegionId region) {
+    if (Restore.awaitsComparison(state(), region)) {
+      return new Blocked(Restore.WAITS, false);
+    }
+    Optional<Image> there =
+        named.in(version, region).filter(image -> !ImageVersions.isFailedOrLost(image));
+    if (there.isPresent() && there.get().isBeingCreated()) {
+      return new Running();
+    }
+    Optional<UnusableReason> unusable =
+        there
+            .flatMap(image -> UnusableReason.of(state(), image))
+            .or(() -> UnusableReason.ofRegion(state(), region));
+    if (unusable.isPresent()) {
+      // DAMAGED and UNREACHABLE need no user: damage is repaired automatically, and a store returns
+      // with its
+      // agent.
+      ImageStatus status = unusable.get().status();
+      return new Blocked(
+          unusable.get().reason(),
+          status != ImageStatus.DAMAGED && status != ImageStatus.UNREACHABLE,
+          status == ImageStatus.KEY_DISABLED ? there.map(this::makeKeyUsable) : Optional.empty());
+    }
+    if (there.isPresent()) {
+      return new Present();
+    }
+    if (UnknownStore.isIn(state(), region)) {
+      return new Blocked(
+          "the region's store may have it already",
+          Remedy.of("to read its store again", "rebuild", "--region", region));
+    }
+    return nextTry(Version.of(state(), version), region);
+  }
+
+  private Remedy makeKeyUsable(Image image) {
+    KeyReference key = image.keyReference();
+    List<String> name = KeyDisplayNames.arguments(state(), new KeyId(key.value()), image.region());
+    return state().unusable(key).equals(Optional.of(KeyState.DISABLED))
+        ? new Remedy("to enable it", "key enable", name)
+        : new Remedy("to keep the key and its images", "key cancel-deletion", name);
+  }
+
+  private ReplicaStatus nextTry(Version version, RegionId region) {
+    Optional<Version.Copy> last = version.copyTo(region);
+    Optional<TargetState> ended =
+        last.flatMap(copy -> state().target(new TargetId(copy.jobId(), region)))
+            .map(TargetCopy::state);
+    if (ReplicationRetryRules.isAwaited(state(), version.id(), region)) {
+      return new Blocked(
+          "its copy was cancelled",
+          Remedy.of("to start it again", "job retry", last.orElseThrow().jobId()));
+    }
+    int tries = last.map(Version.Copy::tries).orElse(0);
+    ReplicaStatus start = start(version.id(), region, tries);
+    if (start instanceof ReadyToStart
+        && ended.orElse(null) instanceof TargetState.CreateFailed failed) {
+      // A clock that was set back must not make the pause longer.
+      Duration left =
+          PAUSES
+              .get(Math.min(tries, PAUSES.size()) - 1)
+              .minus(Duration.between(failed.since(), now).abs());
+      if (left.compareTo(Duration.ZERO) > 0) {
+        return new Blocked(
+            "%s; next try in %d min".formatted(failed.reason(), left.minusNanos(1).toMinutes() + 1),
+            false);
+      }
+    }
+    return start;
+  }
+
+  /** Returns the images that a copy can read now, the oldest first. */
+  public List<Image> sources(VersionId version) {
+    return usable(version)
+        .filter(image -> hasAgent.test(image.region()))
+        .sorted(Comparator.comparing(Image::createdAt).thenComparing(Image::imageId))
+        .toList();
+  }
+
+  /**
+   * Returns the sources that the region may read. A source with a closed link, or one that has sent
+   * wrong bytes to the region, is returned only if there is no other.
+   */
+  public List<Image> sources(VersionId version, RegionId region) {
+    List<Image> allowed =
+        sources(version).stream()
+            .filter(image -> HubRouting.isDirect(state(), image.region(), region))
+            .toList();
+    DigestMismatch.Reporter reporter =
+        DigestMismatch.Reporter.ofRegion(named.id().account(), region);
+    List<Image> open = preferred(allowed, image -> !isClosed.test(image.region(), region));
+    return preferred(open, image -> !reporter.distrusts(state(), image));
+  }
+
+  private static List<Image> preferred(List<Image> all, Predicate<Image> isGood) {
+    List<Image> good = all.stream().filter(isGood).toList();
+    return good.isEmpty() ? all : good;
+  }
+
+  private ReplicaStatus waitsFor(RegionId hub, VersionId version) {
+    ReplicaStatus ofHub = status(version, hub);
+    if (ofHub instanceof Blocked blocked) {
+      return new Blocked(
+          "waits for hub %s: %s".formatted(hub, blocked.reason()),
+          blocked.needsUser(),
+          blocked.remedy());
+    }
+    return ofHub instanceof ReadyToStart && !rule.covers(hub) && !named.isRefilled(version, hub)
+        ? new Blocked(
+            "its hub %1$s does not have it; add %1$s to the rule".formatted(hub),
+            Remedy.of("to add it", "image replicate", named.id().name(), "--add", hub))
+        : new Blocked("waits for hub " + hub, false);
+  }
+
+  private Stream<Image> usable(VersionId version) {
+    return named
+        .images(version)
+        .filter(
+            image ->
+                named.isUsable(image) && ImageStatuses.of(state(), image) == ImageStatus.AVAILABLE);
+  }
+
+  /**
+   * Plans a copy to the region. Each try uses the next source, so that one bad source cannot block
+   * the copy.
+   */
+  private ReplicaStatus start(VersionId version, RegionId region, int tries) {
+    List<Image> sources = sources(version, region);
+    Optional<RegionId> hub = RegionSettings.of(state(), region).via();
+    if (sources.isEmpty() && hub.isPresent() && !sources(version).isEmpty()) {
+      return waitsFor(hub.get(), version);
+    }
+    if (sources.isEmpty()) {
+      boolean mayReturn =
+          usable(version).findAny().isPresent()
+              || named
+                  .images(version)
+                  .anyMatch(
+                      image ->
+                          Restore.awaitsComparison(state(), image.region())
+                              || ImageStatuses.of(state(), image) == ImageStatus.UNREACHABLE);
+      return new Blocked(
+          mayReturn ? "no region that has it can be reached" : "no region has a usable copy of it",
+          !mayReturn);
+    }
+    Image source = sources.get(tries % sources.size());
+    // A request without a key gets the rule's key. In a region outside the rule, the replacement of
+    // a lost image uses that image's key.
+    Optional<KeyReference> key =
+        named
+            .in(version, region)
+            .map(Image::keyReference)
+            .filter(lost -> !rule.covers(region) && !lost.equals(KeyReference.DEFAULT));
+    CopyTargetRequest target =
+        CopyTargetRequest.to(region)
+            .withEncrypt(key.map(any -> true))
+            .withKeyId(key.filter(KeyReference::isCustomerKey).map(KeyReference::value));
+    CopyRequest request =
+        CopyRequest.of("rule", source.region().value(), List.of(target))
+            .imageId(Optional.of(source.imageId().value()))
+            .transfer(rule.transfer().map(TransferMode::word))
+            .build();
+    try {
+      return new ReadyToStart(
+          new CopyRules(state(), policy, 1, named.id().account())
+              .check(request, Set.of(CopyOption.DEFAULT_KEY)),
+          tries + 1);
+    } catch (RefusedException e) {
+      if (e.refusal().reason() == RefusalReason.NO_SUCH_KEY && rule.covers(region)) {
+        return new Blocked(
+            "the rule's key no longer exists",
+            Remedy.of(
+                "create a key, and give it to the rule",
+                "image replicate",
+                named.id().name(),
+                "--add",
+                region + "=KEY"));
+      }
+      boolean isKeyDisabled =
+          e.refusal().reason() == RefusalReason.KEY_NOT_ENABLED
+              && e.refusal().details().contains(KeyState.DISABLED.words());
+      return isKeyDisabled
+          ? new Blocked(
+              e.refusal().text(),
+              Remedy.of(
+                  "give the rule another key, or enable this one",
+                  "key enable",
+                  e.refusal().details().get(0),
+                  "--region",
+                  region))
+          : new Blocked(e.refusal().text(), true, e.refusal().remedy());
+    }
+  }
+}

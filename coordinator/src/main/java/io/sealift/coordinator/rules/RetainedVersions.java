@@ -1,0 +1,209 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.RegionSettings;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.TargetState;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The versions that a rule keeps and copies in each region, at one moment.
+ *
+ * @param choices one for each number of versions that the rule names
+ */
+public record RetainedVersions(
+    ImageVersions named, ReplicationRule rule, Map<Optional<Integer>, RetentionSets> choices) {
+  /**
+   * The retention result for all regions that keep the same number of versions.
+   *
+   * @param wanted in the order of their copies: the latest, the candidate, then from new to old
+   * @param spared the versions that would be expired, but for newer ones from a key that may be
+   *     stolen. They are neither copied nor deleted
+   */
+  public record RetentionSets(
+      Set<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {}
+
+  /** Keeps the newest released versions, all that are newer than the latest, and pinned ones. */
+  public static RetainedVersions of(ImageVersions named, ReplicationRule rule) {
+    return of(named, rule, named::isReleased);
+  }
+
+  /**
+   * Like {@link #of(ImageVersions, ReplicationRule)}, as if exactly these versions were released.
+   */
+  public static RetainedVersions of(
+      ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
+    Map<Optional<Integer>, RetentionSets> choices = new HashMap<>();
+    Stream.concat(Stream.of(rule.keep()), rule.keepIn().values().stream().map(Optional::of))
+        .distinct()
+        .forEach(keep -> choices.put(keep, choose(named, rule, keep, isReleased)));
+    return new RetainedVersions(named, rule, choices);
+  }
+
+  private static RetentionSets choose(
+      ImageVersions named,
+      ReplicationRule rule,
+      Optional<Integer> keep,
+      Predicate<Version> isReleased) {
+    int latest = named.newestFirst().filter(isReleased).findFirst().map(Version::number).orElse(0);
+    int room = keep.orElse(Integer.MAX_VALUE);
+    int roomForTrusted = room;
+    Set<VersionId> spared = new LinkedHashSet<>();
+    List<Version> copied = new ArrayList<>();
+    Set<VersionId> expired = new LinkedHashSet<>();
+    for (Version version : named.newestFirst().toList()) {
+      boolean counts = room > 0 && isReleased.test(version);
+      boolean isSpared = roomForTrusted > room && !version.has(Status.WITHDRAWN);
+      // A version that no region can read must not push out a usable one.
+      if (roomForTrusted > 0
+          && isReleased.test(version)
+          && named.images(version.id()).anyMatch(named::isUsable)) {
+        room = Math.max(0, room - 1);
+        roomForTrusted -= version.importer().map(Version.Importer::trusted).orElse(true) ? 1 : 0;
+      }
+      if (!counts && keep.isPresent() && version.number() < latest && !version.pinned()) {
+        (isSpared ? spared : expired).add(version.id());
+      } else if ((version.has(Status.RELEASED) || awaitsRelease(named, rule, version))
+          && named.isFinished(version)) {
+        copied.add(version);
+      }
+    }
+    copied.sort(
+        Comparator.<Version, Boolean>comparing(version -> version.number() != latest)
+            .thenComparing(version -> !version.has(Status.CANDIDATE)));
+    return new RetentionSets(
+        new LinkedHashSet<>(copied.stream().map(Version::id).toList()), expired, spared);
+  }
+
+  /**
+   * Whether the version can still be released. Asks the rule and not only the status, because a dry
+   * run has another rule than the stored one.
+   */
+  private static boolean awaitsRelease(ImageVersions named, ReplicationRule rule, Version version) {
+    return (version.status().isOpen() || version.has(Status.UNSIGNED))
+        && named.isAcceptedBy(rule, version);
+  }
+
+  public RetentionSets in(RegionId region) {
+    return Objects.requireNonNull(choices.get(rule.keep(region)));
+  }
+
+  /** Returns the versions that some region keeps, in the order of their copies. */
+  public Set<VersionId> wanted() {
+    return choices.values().stream()
+        .map(RetentionSets::wanted)
+        .max(Comparator.comparing(Set::size))
+        .orElseThrow();
+  }
+
+  /** Whether the rule copies the version to the region if it is not there. */
+  public boolean wants(VersionId version, RegionId region) {
+    return (rule.covers(region) || named.isRefilled(version, region))
+        && isKeptOnRoute(version, region);
+  }
+
+  private boolean isKeptOnRoute(VersionId version, RegionId region) {
+    return in(region).wanted().contains(version)
+        && RegionSettings.of(named.state(), region)
+            .via()
+            .map(hub -> isKeptOnRoute(version, hub))
+            .orElse(true);
+  }
+
+  /** Returns the regions that want the version, in order. */
+  public List<RegionId> regions(VersionId version) {
+    return named.state().regions().stream().filter(region -> wants(version, region)).toList();
+  }
+
+  /** Returns the regions that want the version, and that a release waits for. */
+  public List<RegionId> awaited(VersionId version) {
+    return AwaitedRegions.of(named.state(), rule).stream()
+        .filter(region -> wants(version, region))
+        .toList();
+  }
+
+  public boolean isExpired(Image image) {
+    return in(image.region()).expired().contains(image.version());
+  }
+
+  /** Whether the version has expired in all regions that have it. */
+  public boolean isExpired(VersionId version) {
+    return named.images(version).allMatch(this::isExpired);
+  }
+
+  /** Returns why retention must not delete an image of an expired version now. */
+  public static Optional<String> protection(ImageVersions named, Image image) {
+    if (Restore.awaitsComparison(named.state(), image.region())) {
+      return Optional.of(Restore.WAITS);
+    }
+    if (isNewestOfRegion(named, image)) {
+      return Optional.of("this region has no newer released version");
+    }
+    // All copies of a held version stay, because a repair of the held image needs them.
+    if (HoldRules.keeps(named, image.version())) {
+      return Optional.of("linked disks hold it");
+    }
+    try {
+      DeletionRules.requireUnused(named.state(), image);
+      return named
+          .state()
+          .references()
+          .copiesOf(image.imageId())
+          // Paused copies do not count. Otherwise an account with a share could keep every version
+          // forever.
+          .filter(copy -> !(copy.state() instanceof TargetState.Paused))
+          .findFirst()
+          .map(copy -> "account %s copies it".formatted(copy.account()));
+    } catch (RefusedException e) {
+      return Optional.of(e.refusal().text());
+    }
+  }
+
+  /** Whether the region's hosts need the image, or its next copy needs it as the older version. */
+  public static boolean isNewestOfRegion(ImageVersions named, Image image) {
+    return image.isFinished()
+        && !ImageVersions.isFailedOrLost(image)
+        && advancesRegion(named, image);
+  }
+
+  /**
+   * Whether the image's region has nothing newer that is usable. Only a released version replaces a
+   * released one. An unreleased one counts only in a region of the rule, and a withdrawn or
+   * unsigned one never.
+   */
+  public static boolean advancesRegion(ImageVersions named, Image image) {
+    Version own = Version.of(named.state(), image.version());
+    boolean isCovered = named.rule().filter(rule -> rule.covers(image.region())).isPresent();
+    Predicate<Version> counts =
+        version ->
+            version.has(Status.RELEASED)
+                || (isCovered
+                    && !own.has(Status.RELEASED)
+                    && !version.has(Status.WITHDRAWN)
+                    && !version.has(Status.UNSIGNED));
+    return counts.test(own)
+        && named
+            .newestFirst()
+            .takeWhile(version -> version.number() > own.number())
+            .filter(counts)
+            .flatMap(version -> named.in(version.id(), image.region()).stream())
+            .noneMatch(named::isUsable);
+  }
+}

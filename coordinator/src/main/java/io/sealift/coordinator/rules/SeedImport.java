@@ -1,0 +1,96 @@
+package io.sealift.coordinator.rules;
+
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.KeyReference;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.api.RefusedException;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * An import that fills an existing version in a region, so that the version need not cross the
+ * region's link.
+ *
+ * @param original an existing image of the version; see {@link #originals}
+ * @param replaced the region's running, failed or lost image of the version
+ */
+public record SeedImport(Image original, Optional<Image> replaced) {
+  /**
+   * Returns the seed of a version in a region, unless the region has that version.
+   *
+   * @param isInScope whether the scope of the importing access key covers an image
+   */
+  static Optional<SeedImport> of(
+      ImageVersions named, VersionId version, RegionId region, Predicate<Image> isInScope) {
+    Optional<Image> here = named.in(version, region);
+    if (Restore.awaitsComparison(named.state(), region)
+        || here.filter(image -> !image.isBeingCreated() && !ImageVersions.isFailedOrLost(image))
+            .isPresent()) {
+      return Optional.empty();
+    }
+    // The digest is only a claim, and a repair would give the region the version's bytes. So the
+    // key must be allowed to read the version, or the region must get it anyway.
+    boolean isWanted =
+        here.filter(Image::isBeingCreated).isPresent()
+            || named
+                .rule()
+                .map(rule -> RetainedVersions.of(named, rule))
+                .filter(kept -> kept.wanted().contains(version) && kept.wants(version, region))
+                .isPresent();
+    return originals(named, version)
+        .filter(image -> isWanted || isInScope.test(image))
+        .findFirst()
+        .map(original -> new SeedImport(original, here));
+  }
+
+  /**
+   * Returns the version's usable images, or else the lost and damaged ones: their records still
+   * have the digest.
+   */
+  static Stream<Image> originals(ImageVersions named, VersionId version) {
+    return named.images(version).anyMatch(named::isUsable)
+        ? named.images(version).filter(named::isUsable)
+        : named
+            .images(version)
+            .filter(image -> image.isFinished() && image.status() != ImageStatus.AVAILABLE);
+  }
+
+  /**
+   * Returns the image that ends when the import starts. Without a usable original, a lost image
+   * stays until the import is complete. Otherwise a cancelled import could delete the version, with
+   * its signatures and its rule.
+   */
+  public Optional<Image> replacedAtOnce() {
+    return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);
+  }
+
+  /** Refuses to replace another import, or a copy that has another key than the import asks for. */
+  void requireReplaceable(ClusterState state, KeyReference key) {
+    replaced
+        .filter(ImageVersions::isFailedOrLost)
+        .ifPresent(old -> DeletionRules.requireUnused(state, old));
+    Optional<Image> running = replaced.filter(Image::isBeingCreated);
+    if (running.filter(Image::onlyClaimsDigest).isPresent()) {
+      throw new RefusedException(
+          RefusalReason.IMAGE_BEING_IMPORTED,
+          "name",
+          running.get().imageId(),
+          running.get().jobId());
+    }
+    if (running.filter(copy -> !copy.keyReference().equals(key)).isPresent()) {
+      throw new RefusedException(
+          RefusalReason.VERSION_HAS_OTHER_KEY,
+          "keyId",
+          running.get().region(),
+          original.version(),
+          KeyDisplayNames.nameOf(state, running.get().keyReference()));
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.sealift.coordinator.site;
+
+import io.sealift.coordinator.account.SecretSealer;
+import io.sealift.coordinator.backup.ClusterBackups;
+import io.sealift.coordinator.engine.JobEngine;
+import io.sealift.coordinator.engine.JournalFollower;
+import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.rules.CatalogPolicy;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.RegionId;
+import io.sealift.net.kafka.ClockSafeClient;
+import io.sealift.net.kafka.KafkaSettings;
+import io.sealift.net.kafka.Topics;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the {@link ViewPublisher} and the roll calls, and writes their messages to Kafka. */
+public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KafkaSiteMessenger.class);
+  private static final Duration STEP = Duration.ofMillis(50);
+
+  private static final Duration CALL_STEP = Duration.ofMillis(200);
+
+  /** The pause after a step, as a multiple of its duration, because a step blocks the engine. */
+  private static final int PAUSE_FACTOR = 4;
+
+  /** Caps the pause after a step, so that a revocation still reaches the sites within seconds. */
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
+  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
+  private final BackgroundScheduler thread = new BackgroundScheduler("site-views");
+  private final BackgroundScheduler calling = new BackgroundScheduler("roll-calls");
+  private final ClockSafeClient<KafkaProducer<String, byte[]>> producer;
+  private final JournalFollower followed;
+  private final JobEngine engine;
+
+  public KafkaSiteMessenger(KafkaSettings kafka, JournalFollower followed, JobEngine engine) {
+    Map<String, Object> properties = kafka.producer();
+    properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 2_000);
+    properties.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "gzip");
+    this.producer = ClockSafeClient.producer(properties);
+    this.followed = followed;
+    this.engine = engine;
+  }
+
+  public void start(CatalogPolicy policy, SecretSealer sealer, LiveAgents agents, Clock clock) {
+
+    calling.repeat(
+        CALL_STEP,
+        CALL_STEP,
+        () ->
+            read(state -> agents.dueRollCalls(state, clock.instant()))
+                .forEach(region -> send(region, new ViewMessage.RollCall(clock.instant()))));
+    calling.repeat(CALL_STEP, CALL_STEP, () -> agents.diagnoses().sendRequests(this::send));
+    ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
+    thread.repeat(
+        Duration.ZERO,
+        STEP,
+        () -> {
+          long began = System.nanoTime();
+          publisher.step(clock.instant());
+          TimeUnit.NANOSECONDS.sleep(
+              Math.min(LONGEST_PAUSE.toNanos(), PAUSE_FACTOR * (System.nanoTime() - began)));
+        });
+  }
+
+  /** Answers an agent's claim of its id, unless the claim is old. Ignores all other messages. */
+  public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
+    if (message instanceof AgentMessage.IdClaimed claim) {
+      var answer = agents.answer(claim, at);
+      if (answer.isPresent() && isOwner() && at.plusSeconds(1).isAfter(now)) {
+        send(claim.region(), answer.get());
+      }
+    }
+  }
+
+  @Override
+  public long changes() {
+    return followed.catalogChanges();
+  }
+
+  @Override
+  public boolean isOwner() {
+    return engine.isOwner();
+  }
+
+  @Override
+  public <T> T read(Function<ClusterState, T> question) {
+    return followed.read(question);
+  }
+
+  /** Backups travel on the topics of the views, because each of those reaches one region alone. */
+  public ClusterBackups.SiteChannel forBackups(LiveAgents agents, Clock clock) {
+    return new ClusterBackups.SiteChannel(
+        this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);
+  }
+
+  private boolean send(RegionId region, ViewMessage message) {
+    AtomicBoolean failed = new AtomicBoolean();
+    Callback noted =
+        (written, problem) -> {
+          if (problem != null) {
+            failed.set(true);
+            LOGGER
+                .atWarn()
+                .addKeyValue("region", region)
+                .addKeyValue("reason", problem.toString())
+                .log("site view not sent");
+          }
+        };
+    var record = new ProducerRecord<>(Topics.views(region), message.key(), codec.encode(message));
+    try {
+      var unused = producer.get().send(record, noted);
+    } catch (KafkaException | IllegalStateException e) {
+      noted.onCompletion(null, e);
+    }
+    return !failed.get();
+  }
+
+  @Override
+  public void close() {
+    thread.close();
+    calling.close();
+    producer.close(Duration.ofSeconds(1));
+  }
+}

@@ -1,0 +1,65 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A report that a snapshot's region has sent wrong bytes. It cannot be proven, because either side
+ * may lie. So it changes only where this reporter reads, and never the status of the snapshot.
+ */
+@JsonTypeName("mismatch")
+public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant since)
+    implements Entity {
+  public static final String KIND = "mismatch/";
+
+  /**
+   * A region that copies for an account, or one of the account's access keys.
+   *
+   * @param name as messages show it: {@code region south}
+   */
+  public record Reporter(AccountId account, String name) {
+    public static Reporter ofRegion(AccountId account, RegionId region) {
+      return new Reporter(account, "region " + region);
+    }
+
+    public static Reporter ofKey(AccountId account, String accessKeyId) {
+      return new Reporter(account, "access key " + accessKeyId);
+    }
+
+    public boolean isRegion(RegionId region) {
+      return equals(ofRegion(account, region));
+    }
+
+    public String key(SnapshotId snapshotId) {
+      return KIND + snapshotId + "/" + account + "/" + name;
+    }
+
+    public boolean distrusts(Entities state, SnapshotId snapshotId) {
+      return state.find(key(snapshotId)).isPresent();
+    }
+
+    public boolean distrusts(Entities state, Image image) {
+      return image.snapshots().stream().anyMatch(disk -> distrusts(state, disk));
+    }
+  }
+
+  @Override
+  public String key() {
+    return reporter.key(snapshotId);
+  }
+
+  /** Whether a region or an access key has reported the image for its owner's account. */
+  public static boolean isReportedByOwner(Entities state, Image image) {
+    return image.snapshots().stream()
+        .flatMap(disk -> of(state, disk).stream())
+        .anyMatch(report -> report.reporter.account().equals(image.account()));
+  }
+
+  public static List<DigestMismatch> of(Entities state, SnapshotId snapshotId) {
+    return List.copyOf(state.all(DigestMismatch.class, KIND + snapshotId + "/"));
+  }
+}

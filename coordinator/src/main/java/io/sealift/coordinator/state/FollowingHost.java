@@ -1,0 +1,78 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.FollowApi.HostReport;
+import io.sealift.protocol.api.Remedy;
+import io.sealift.protocol.message.StrictJson;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The last report of a host that follows an image.
+ *
+ * @param account the host's account; the followed name may belong to another account that shares it
+ * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
+ */
+@JsonTypeName("follower")
+public record FollowingHost(
+    ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) implements Entity {
+  public static final String KIND = "follower/";
+
+  @Override
+  public String key() {
+    return prefix(account, nameId)
+        + String.join("/", report.region().value(), report.host(), report.entry());
+  }
+
+  private static String prefix(AccountId account, ImageNameId nameId) {
+    return KIND + account + "/" + nameId + "/";
+  }
+
+  /** Returns all hosts of an account. */
+  public static List<FollowingHost> of(Entities state, AccountId account) {
+    return List.copyOf(state.all(FollowingHost.class, KIND + account + "/"));
+  }
+
+  /** Returns an account's hosts for a name, by region and name. */
+  public static List<FollowingHost> of(Entities state, AccountId account, ImageNameId nameId) {
+    return List.copyOf(state.all(FollowingHost.class, prefix(account, nameId)));
+  }
+
+  /**
+   * Returns the {@code image follow} command that sets a new machine up like this host. It has
+   * placeholders for the options that a report does not contain.
+   */
+  public Remedy followCommand() {
+    String kind = report.entry().substring(report.entry().lastIndexOf('-') + 1);
+    List<String> words =
+        new ArrayList<>(
+            List.of(nameId.account().equals(account) ? nameId.name() : nameId.toString()));
+    words.addAll(
+        switch (kind) {
+          case "run" -> List.of("--run", "PROGRAM");
+          case "incus", "glance" -> List.of("--into", kind);
+          case "proxmox" -> List.of("--into", "proxmox:STORAGE");
+          default -> List.of("--into", "PLATFORM");
+        });
+    return new Remedy(
+        "after the join, repeat there with your --trust and other options", "image follow", words);
+  }
+
+  /** Returns the approximate size of this record in a backup, before compression. */
+  public long bytes() {
+    return StrictJson.bytes(report).length;
+  }
+
+  /**
+   * Returns the {@code EngineTime} up to which the host's reports could arrive: when its site went
+   * offline, or else the last clock reading.
+   */
+  public Instant knownUntil(Entities state) {
+    return RegionAbsence.of(state, report.region())
+        .map(RegionAbsence::since)
+        .or(() -> ClockReading.of(state).map(ClockReading::engineTime))
+        .orElse(heardAt);
+  }
+}

@@ -1,0 +1,93 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import java.util.List;
+
+/**
+ * A right from a backup. It may have been withdrawn after the backup, so it does not work until an
+ * administrator confirms the restore.
+ */
+public sealed interface SuspendedRight extends Entity {
+  String KIND = "suspended/";
+
+  /** The account that had the right. */
+  AccountId account();
+
+  /**
+   * The name for administrators: the id of an access key, {@code region:NAME}, or {@code
+   * IMAGE:ACCOUNT}.
+   */
+  String name();
+
+  /** Returns all suspended rights, the access keys first. */
+  static List<SuspendedRight> all(Entities state) {
+    return List.copyOf(state.all(SuspendedRight.class, KIND));
+  }
+
+  /** An access key that was enabled. Its account keeps it as a disabled key. */
+  @JsonTypeName("suspended-access-key")
+  record AccessKey(AccountId account, String accessKeyId) implements SuspendedRight {
+    @Override
+    public String key() {
+      return key(accessKeyId);
+    }
+
+    @Override
+    public String name() {
+      return accessKeyId;
+    }
+
+    public static String key(String accessKeyId) {
+      return KIND + "access-key/" + accessKeyId;
+    }
+  }
+
+  /** A suspended share. This record replaces the share's own until the restore is confirmed. */
+  @JsonTypeName("suspended-share")
+  record SuspendedShare(Share share) implements SuspendedRight {
+    @Override
+    public String key() {
+      return KIND + share.key();
+    }
+
+    @Override
+    public AccountId account() {
+      return share.account();
+    }
+
+    @Override
+    public String name() {
+      return share.subject() + ":" + share.account();
+    }
+  }
+
+  /**
+   * A suspended region, which an administrator had added. If Kafka has no ACLs for its agents, they
+   * get none until the restore is confirmed.
+   */
+  @JsonTypeName("suspended-region")
+  record SuspendedRegion(RegionId region) implements SuspendedRight {
+    public static final String PREFIX = KIND + Region.KIND;
+
+    public static boolean isSet(Entities state, RegionId region) {
+      return state.find(PREFIX + region).isPresent();
+    }
+
+    @Override
+    public String key() {
+      return PREFIX + region;
+    }
+
+    @Override
+    public AccountId account() {
+      return Account.FIRST_ADMINISTRATOR;
+    }
+
+    @Override
+    public String name() {
+      return "region:" + region;
+    }
+  }
+}

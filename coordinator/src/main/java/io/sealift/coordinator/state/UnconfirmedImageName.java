@@ -1,0 +1,44 @@
+package io.sealift.coordinator.state;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * Marks a name after an automatic rebuild has added images to it, because their key became usable
+ * again. The name's replication rule waits for an administrator's confirmation, because manifests
+ * do not record which versions were pinned or withdrawn. Only this name waits, because any user can
+ * enable a key and must not be able to stop other rules.
+ *
+ * @param since when the rebuild began that brought the first image back
+ */
+@JsonTypeName("held-name")
+public record UnconfirmedImageName(ImageNameId id, Instant since) implements Entity {
+  public static final String KIND = "held-name/";
+
+  @Override
+  public String key() {
+    return KIND + id;
+  }
+
+  /**
+   * Whether a name's rule must release and delete nothing, because the name is held or a restore is
+   * unconfirmed.
+   */
+  public static boolean isHeld(Entities state, ImageNameId id) {
+    return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
+  }
+
+  /** Returns since when a restore or a name waits for a confirmation. Empty if none does. */
+  public static Optional<Instant> waitingSince(Entities state) {
+    return Restore.of(state)
+        .filter(restore -> !restore.confirmed())
+        .map(Restore::at)
+        .or(
+            () ->
+                state.all(UnconfirmedImageName.class, KIND).stream()
+                    .map(UnconfirmedImageName::since)
+                    .min(Comparator.naturalOrder()));
+  }
+}

@@ -1,0 +1,334 @@
+package io.sealift.coordinator.state.cluster;
+
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.NameRecord;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.api.Build;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.security.publisher.PublisherSignature;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Reads a name's versions from the state. It defines {@code latest} for all APIs.
+ *
+ * @param viewer sees only its own images and those that are shared with it
+ */
+public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer) {
+
+  /**
+   * Orders the images of one version in one region, the best last. After a restore, a region can
+   * have two of them.
+   */
+  private static final Comparator<Image> MOST_USEFUL =
+      Comparator.<Image, Boolean>comparing(image -> image.status() == ImageStatus.AVAILABLE)
+          .thenComparing(image -> !isFailedOrLost(image))
+          .thenComparing(Image::createdAt)
+          .thenComparing(Image::imageId);
+
+  public ImageVersions(ClusterState state, ImageNameId id) {
+    this(state, id, id.account());
+  }
+
+  public Optional<ReplicationRule> rule() {
+    return NameRecord.of(state, id).rule();
+  }
+
+  public Stream<Version> newestFirst() {
+    return state.names().numbers(id).flatMap(number -> find(number).stream());
+  }
+
+  public Optional<Version> find(int number) {
+    if (!VersionId.isNumber(number) || images(id.version(number)).findAny().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(Version.of(state, id.version(number)));
+  }
+
+  /** Returns the highest number that was ever given; 0 if there is none. */
+  public int highestNumber() {
+    return Math.max(
+        NameRecord.of(state, id).deletedUpTo(), state.names().numbers(id).findFirst().orElse(0));
+  }
+
+  public Stream<Image> images(VersionId version) {
+    return state.names().images(version).stream()
+        .flatMap(image -> state.image(image).stream())
+        .filter(image -> state.images().relation(viewer, image).isPresent());
+  }
+
+  public Optional<Image> in(VersionId version, RegionId region) {
+    return images(version).filter(image -> image.region().equals(region)).max(MOST_USEFUL);
+  }
+
+  /** Returns when the version's first image was begun. The version must exist. */
+  public Instant createdAt(VersionId version) {
+    return Stream.concat(
+            Version.of(state, version).createdAt().stream(), images(version).map(Image::createdAt))
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /** Returns the region that the oldest of the version's images was imported in or copied from. */
+  public RegionId originRegion(VersionId version) {
+    Image oldest =
+        images(version)
+            .min(
+                Comparator.comparing(Image::createdAt)
+                    .thenComparing(image -> image.source().isPresent()))
+            .orElseThrow();
+    return oldest.source().map(Image.Source::region).orElse(oldest.region());
+  }
+
+  /** Whether the image has failed or is lost, so that a new copy takes its place. */
+  public static boolean isFailedOrLost(Image image) {
+    return image.status() == ImageStatus.CREATE_FAILED || image.status() == ImageStatus.LOST;
+  }
+
+  /**
+   * Returns the copy that replaced a failed or lost image. The old image still exists if it has a
+   * hold. An unfinished import does not count, because nothing can read it.
+   */
+  public Optional<Image> replacement(Image image) {
+    return isFailedOrLost(image)
+        ? in(image.version(), image.region())
+            .filter(other -> !isFailedOrLost(other) && !other.onlyClaimsDigest())
+        : Optional.empty();
+  }
+
+  /** Whether one of the version's images was complete once. */
+  public boolean isFinished(Version version) {
+    return images(version.id()).anyMatch(Image::isFinished);
+  }
+
+  /**
+   * Whether the version is released and finished, so that a name without a number can resolve to
+   * it.
+   */
+  public boolean isReleased(Version version) {
+    return version.has(Status.RELEASED) && isFinished(version);
+  }
+
+  /**
+   * Returns the highest released version. Damage or a disabled key does not change it: users must
+   * not get an older version without asking.
+   */
+  public Optional<Version> latest() {
+    return newestFirst().filter(this::isReleased).findFirst();
+  }
+
+  /** Returns a region's image of the highest released version that it has. */
+  public Optional<Image> latestIn(RegionId region) {
+    return newestFirst()
+        .filter(version -> version.has(Status.RELEASED))
+        .flatMap(version -> in(version.id(), region).filter(Image::isFinished).stream())
+        .findFirst();
+  }
+
+  /** Returns the numbers of the released versions that are newer than this one. */
+  public List<Integer> releasedAfter(VersionId version) {
+    return newestFirst()
+        .takeWhile(other -> other.number() > version.number())
+        .filter(this::isReleased)
+        .map(Version::number)
+        .toList();
+  }
+
+  /** Counts the released or waiting versions that are newer than the region's newest usable one. */
+  public int versionsBehind(RegionId region) {
+    return (int)
+        newestFirst()
+            .filter(
+                version ->
+                    isReleased(version) || (version.status().isOpen() && isFinished(version)))
+            .takeWhile(version -> in(version.id(), region).filter(this::isUsable).isEmpty())
+            .count();
+  }
+
+  /**
+   * Whether the region has lost its image of the version, or a rule is replacing that image. A rule
+   * does so also outside of its regions, for example where the versions are imported. After a
+   * restore, that region has no lost image of the versions that are newer than the backup.
+   */
+  public boolean isRefilled(VersionId version, RegionId region) {
+    return in(version, region)
+        .map(
+            image ->
+                image.status() == ImageStatus.LOST
+                    || Version.of(state, version).copyTo(region).isPresent())
+        .orElseGet(() -> hasLostOlderImport(version, region));
+  }
+
+  private boolean hasLostOlderImport(VersionId version, RegionId region) {
+    return state.images().ownedBy(id.account()::equals, region, ImageStatus.LOST).stream()
+        .map(Image::version)
+        .filter(lost -> lost.nameId().equals(id) && lost.number() < version.number())
+        .anyMatch(lost -> originRegion(lost).equals(region));
+  }
+
+  /** Returns those of the regions that have no usable image of the version. */
+  public List<RegionId> lacking(VersionId version, List<RegionId> regions) {
+    return regions.stream()
+        .filter(region -> in(version, region).filter(this::isUsable).isEmpty())
+        .toList();
+  }
+
+  /**
+   * Whether each required region has a usable image of the version, and at least one region has
+   * one.
+   */
+  public boolean isComplete(VersionId version, List<RegionId> required) {
+    return lacking(version, required).isEmpty() && images(version).anyMatch(this::isUsable);
+  }
+
+  /**
+   * Returns the regions that keep a rollback from going to a version: the required ones that would
+   * lose their only released version, or all of its regions if none can use it. A region that is
+   * merely behind is no obstacle, because the release did not wait for it either.
+   */
+  public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
+    if (images(version).noneMatch(this::isUsable)) {
+      return images(version).map(Image::region).distinct().sorted().toList();
+    }
+    return lacking(version, required).stream()
+        .filter(
+            region ->
+                hasReleased(region, number -> number > version.number())
+                    && !hasReleased(region, number -> number < version.number()))
+        .toList();
+  }
+
+  private boolean hasReleased(RegionId region, IntPredicate number) {
+    return newestFirst()
+        .filter(version -> number.test(version.number()) && version.has(Status.RELEASED))
+        .flatMap(version -> in(version.id(), region).stream())
+        .anyMatch(this::isUsable);
+  }
+
+  public boolean isUsable(Image image) {
+    return image.status() == ImageStatus.AVAILABLE
+        && UnusableReason.of(state, image).isEmpty()
+        && !Restore.awaitsComparison(state, image.region());
+  }
+
+  /**
+   * Returns the version's digest, or empty if all its images have failed. See {@link Image#digest}.
+   */
+  public Optional<ImageDigest> digest(VersionId version) {
+    return images(version).flatMap(image -> image.digest(state).stream()).findFirst();
+  }
+
+  /**
+   * Returns the builds of the version's images, except the unverified one of an unfinished import.
+   */
+  public Stream<Build> builds(VersionId version) {
+    return images(version)
+        .filter(image -> !image.onlyClaimsDigest())
+        .flatMap(image -> image.build(state).stream());
+  }
+
+  /** Like {@link #builds}, but includes the unverified build of an unfinished import. */
+  public Stream<Build> claimedBuilds(VersionId version) {
+    return images(version).flatMap(image -> image.build(state).stream());
+  }
+
+  /**
+   * Returns the signatures that fit all of the version's images. ECS clients can change the boot
+   * facts of one.
+   */
+  public Stream<PublisherSignature> signatures(Version version) {
+    return version.signatures().stream()
+        .filter(
+            each ->
+                claimedBuilds(version.id())
+                    .allMatch(build -> each.isOf(version.id().statement(build))));
+  }
+
+  /** Whether the name's rule requires a signature that the version lacks. */
+  public boolean lacksSignature(Version version) {
+    return rule().filter(rule -> !isAcceptedBy(rule, version)).isPresent();
+  }
+
+  /** Returns the version and all that have or claim its build, the oldest first. */
+  public List<Version> equalTo(Version version) {
+    List<Build> own = normalBuilds(version.id()).toList();
+    return newestFirst()
+        .filter(
+            other ->
+                other.number() == version.number()
+                    || normalBuilds(other.id()).anyMatch(own::contains))
+        .sorted(Comparator.comparing(Version::number))
+        .toList();
+  }
+
+  private Stream<Build> normalBuilds(VersionId version) {
+    return claimedBuilds(version).map(Build::normalized).distinct();
+  }
+
+  /** Maps each version that has or claims the build of an earlier one to the earliest. */
+  public Map<VersionId, VersionId> duplicates() {
+    Map<Build, VersionId> firsts = new HashMap<>();
+    Map<VersionId, VersionId> repeats = new HashMap<>();
+    for (VersionId version : newestFirst().map(Version::id).sorted().toList()) {
+      normalBuilds(version)
+          .map(build -> firsts.computeIfAbsent(build, same -> version))
+          .filter(first -> !first.equals(version))
+          .min(Comparator.naturalOrder())
+          .ifPresent(first -> repeats.put(version, first));
+    }
+    return repeats;
+  }
+
+  /**
+   * Returns the versions with this digest. {@code NAME@DIGEST} means the first: the newest, but an
+   * unsigned one only if there is no other.
+   */
+  public Stream<Version> withDigest(ImageDigest digest) {
+    return newestFirst()
+        .filter(version -> builds(version.id()).map(Build::digest).anyMatch(digest::equals))
+        .sorted(Comparator.comparing(version -> version.has(Status.UNSIGNED)));
+  }
+
+  /** Whether the version's build equals that of this image. */
+  public boolean hasBuildOf(VersionId version, Image image) {
+    return image
+        .build(state)
+        .filter(build -> builds(version).anyMatch(build::isSameAs))
+        .isPresent();
+  }
+
+  /** Whether the version has disks with these digests, or its import claims them. */
+  public boolean hasDiskDigests(VersionId version, List<DiskDigest> digests) {
+    return images(version)
+        .map(image -> image.disks(state).map(Snapshot::digest).toList())
+        .anyMatch(digests::equals);
+  }
+
+  /**
+   * Whether a version has the signature that the rule requires. A version that was refused once
+   * stays refused under a rule without keys, because a restore or a rebuild may only have lost
+   * them.
+   */
+  public boolean isAcceptedBy(ReplicationRule rule, Version version) {
+    return rule.trust().isEmpty()
+        ? !version.has(Version.Status.UNSIGNED)
+        : signatures(version).anyMatch(each -> rule.signerOf(each).isPresent());
+  }
+}

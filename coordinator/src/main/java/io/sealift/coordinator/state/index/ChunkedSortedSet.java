@@ -1,0 +1,167 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.model.SortedLists;
+import java.util.AbstractCollection;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.ConcurrentModificationException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A sorted set for millions of items, most of which arrive in order. A change moves only the items
+ * of one short list. A {@code TreeSet} needs ten times the memory, and cannot skip to a page. Only
+ * {@link #add} and {@link #remove} change it. Not thread-safe.
+ */
+final class ChunkedSortedSet<T> extends AbstractCollection<T> {
+  static final int MOST_IN_CHUNK = 512;
+
+  private final Comparator<T> order;
+
+  /** The items in order, split into short lists like the leaves of a B+ tree. No chunk is empty. */
+  private final List<List<T>> chunks = new ArrayList<>();
+
+  private int size;
+  private int changes;
+
+  ChunkedSortedSet(Comparator<T> order) {
+    this.order = order;
+  }
+
+  /** Adds an item, or replaces the item with the same place in the order. Always returns true. */
+  @Override
+  public boolean add(T item) {
+    changes++;
+    if (chunks.isEmpty()) {
+      chunks.add(new ArrayList<>());
+    }
+    int number = chunkOf(item);
+    List<T> chunk = chunks.get(number);
+    int place = placeIn(chunk, item);
+    if (place >= 0) {
+      chunk.set(place, item);
+      return true;
+    }
+    chunk.add(-place - 1, item);
+    size++;
+    if (chunk.size() > MOST_IN_CHUNK) {
+      int half = chunk.size() / 2;
+      chunks.set(number, new ArrayList<>(chunk.subList(0, half)));
+      chunks.add(number + 1, new ArrayList<>(chunk.subList(half, chunk.size())));
+    }
+    return true;
+  }
+
+  /** Removes the item with the same place in the order. */
+  @Override
+  @SuppressWarnings("unchecked") // As in a TreeSet, the comparator refuses other types.
+  public boolean remove(Object removed) {
+    if (chunks.isEmpty()) {
+      return false;
+    }
+    T item = (T) removed;
+    int number = chunkOf(item);
+    List<T> chunk = chunks.get(number);
+    int place = placeIn(chunk, item);
+    if (place < 0) {
+      return false;
+    }
+    changes++;
+    chunk.remove(place);
+    size--;
+    if (chunk.isEmpty()) {
+      chunks.remove(number);
+    }
+    return true;
+  }
+
+  /** Returns the last chunk that does not start after the item, or else the first chunk. */
+  private int chunkOf(T item) {
+    int low = 0;
+    int high = chunks.size() - 1;
+    // The first guess is the last chunk.
+    for (int guess = high; low < high; guess = (low + high + 1) / 2) {
+      if (order.compare(chunks.get(guess).get(0), item) <= 0) {
+        low = guess;
+      } else {
+        high = guess - 1;
+      }
+    }
+    return low;
+  }
+
+  /** Returns the same as {@link Collections#binarySearch}. */
+  private int placeIn(List<T> chunk, T item) {
+    return chunk.isEmpty() || order.compare(chunk.get(chunk.size() - 1), item) < 0
+        ? -chunk.size() - 1
+        : Collections.binarySearch(chunk, item, order);
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+
+  @Override
+  public Stream<T> stream() {
+    return chunks.stream().flatMap(List::stream);
+  }
+
+  /**
+   * Returns the first item that passes a test.
+   *
+   * @param isReached false up to some place in the order, and true from there on
+   */
+  Optional<T> first(Predicate<T> isReached) {
+    int number = SortedLists.firstIn(chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
+    return number == chunks.size()
+        ? Optional.empty()
+        : Optional.of(chunks.get(number).get(SortedLists.firstIn(chunks.get(number), isReached)));
+  }
+
+  @Override
+  public Iterator<T> iterator() {
+    return stream().iterator();
+  }
+
+  /**
+   * Returns a view in reverse order, which cannot be read after the next change.
+   *
+   * @param shown converts each item when it is read
+   */
+  List<T> reversed(UnaryOperator<T> shown) {
+    return new AbstractList<>() {
+      // The chunk that was read last, and the number of items before it.
+      private int number = chunks.size();
+      private int before = size;
+      private final int knownChanges = changes;
+
+      @Override
+      public T get(int index) {
+        int place = size - 1 - Objects.checkIndex(index, size());
+        while (place < before) {
+          before -= chunks.get(--number).size();
+        }
+        while (place >= before + chunks.get(number).size()) {
+          before += chunks.get(number++).size();
+        }
+        return shown.apply(chunks.get(number).get(place - before));
+      }
+
+      @Override
+      public int size() {
+        if (changes != knownChanges) {
+          throw new ConcurrentModificationException();
+        }
+        return size;
+      }
+    };
+  }
+}

@@ -1,0 +1,64 @@
+package io.sealift.coordinator.state.index;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on multimaps: maps from a key to a group of values. Empty groups are removed. */
+final class SetMultimaps {
+  private SetMultimaps() {}
+
+  /** Returns a key's group in order. */
+  static <K, V> Set<V> of(Map<K, Set<V>> groups, K key) {
+    @Nullable Set<V> group = groups.get(key);
+    return group == null ? Set.of() : Collections.unmodifiableSet(group);
+  }
+
+  /** Returns a key's group in reverse order. */
+  static <K, V> Stream<V> descending(Map<K, Set<V>> groups, K key) {
+    @Nullable Set<V> group = groups.get(key);
+    return group instanceof NavigableSet<V> sorted
+        ? sorted.descendingSet().stream()
+        : of(groups, key).stream();
+  }
+
+  /**
+   * Adds a value. Almost all groups have only one. They get no tree, which needs five times the
+   * memory.
+   */
+  static <K, V extends Comparable<V>> void add(Map<K, Set<V>> groups, K key, V value) {
+    @Nullable Set<V> known = groups.put(key, Set.of(value));
+    if (known != null && !(known.size() == 1 && known.contains(value))) {
+      Set<V> all = known.size() == 1 ? new TreeSet<>(known) : known;
+      all.add(value);
+      groups.put(key, all);
+    }
+  }
+
+  /**
+   * Removes a value that {@link #add} has added. A group with one value is immutable, so {@link
+   * #remove} cannot change it.
+   */
+  static <K, V> void removeAdded(Map<K, Set<V>> groups, K key, V value) {
+    @Nullable Set<V> known = groups.get(key);
+    if (known != null && known.size() > 1) {
+      known.remove(value);
+    } else if (known != null && known.contains(value)) {
+      groups.remove(key);
+    }
+  }
+
+  static <K, V, C extends Collection<V>> void remove(Map<K, C> groups, K key, V value) {
+    groups.computeIfPresent(
+        key,
+        (same, values) -> {
+          values.remove(value);
+          return values.isEmpty() ? null : values;
+        });
+  }
+}

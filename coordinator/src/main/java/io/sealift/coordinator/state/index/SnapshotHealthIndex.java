@@ -1,0 +1,139 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.coordinator.state.Entities;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Scrub;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.model.AccountId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index for scrub and repair: the available and damaged snapshots of each region by age,
+ * its damaged snapshots, and the finished copies of each import.
+ */
+public final class SnapshotHealthIndex {
+  private static final Comparator<Snapshot> OLDEST_FIRST =
+      Comparator.comparing(Snapshot::createdAt).thenComparing(Snapshot::snapshotId);
+
+  private record ContentKey(SnapshotId origin, DiskDigest digest, AccountId account) {
+    static ContentKey of(Snapshot snapshot) {
+      return new ContentKey(snapshot.origin(), snapshot.digest(), snapshot.account());
+    }
+  }
+
+  private final Entities state;
+  private final Map<RegionId, ChunkedSortedSet<Snapshot>> scrubbed = new HashMap<>();
+  private final Map<RegionId, NavigableSet<SnapshotId>> damaged = new HashMap<>();
+
+  private final Map<ContentKey, Set<SnapshotId>> copies = new HashMap<>();
+
+  SnapshotHealthIndex(Entities state) {
+    this.state = state;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof Snapshot snapshot) {
+      remove(snapshot);
+    }
+    if (after instanceof Snapshot snapshot) {
+      add(snapshot);
+    }
+  }
+
+  private void remove(Snapshot snapshot) {
+    SetMultimaps.removeAdded(copies, ContentKey.of(snapshot), snapshot.snapshotId());
+    SetMultimaps.remove(scrubbed, snapshot.region(), snapshot);
+    SetMultimaps.remove(damaged, snapshot.region(), snapshot.snapshotId());
+  }
+
+  private void add(Snapshot snapshot) {
+    if (snapshot.committed().isPresent()) {
+      SetMultimaps.add(copies, ContentKey.of(snapshot), snapshot.snapshotId());
+    }
+    if (snapshot.status() == Snapshot.Status.AVAILABLE
+        || snapshot.status() == Snapshot.Status.DAMAGED) {
+      scrubbed
+          .computeIfAbsent(snapshot.region(), region -> new ChunkedSortedSet<>(OLDEST_FIRST))
+          .add(snapshot);
+    }
+    if (snapshot.status() == Snapshot.Status.DAMAGED) {
+      damaged
+          .computeIfAbsent(snapshot.region(), region -> new TreeSet<>())
+          .add(snapshot.snapshotId());
+    }
+  }
+
+  public Optional<Snapshot> oldest(RegionId region) {
+    return first(region, snapshot -> true);
+  }
+
+  /** Returns the snapshot with the segment at this position, or else the next one. */
+  public Optional<Snapshot> at(RegionId region, Scrub.Position position) {
+    return first(
+        region,
+        snapshot -> {
+          int age = snapshot.createdAt().compareTo(position.createdAt());
+          int order = age == 0 ? snapshot.snapshotId().compareTo(position.snapshotId()) : age;
+          return order > 0
+              || (order == 0 && position.segment() < snapshot.geometry().segmentCount());
+        });
+  }
+
+  private Optional<Snapshot> first(RegionId region, Predicate<Snapshot> isReached) {
+    return Optional.ofNullable(scrubbed.get(region))
+        .flatMap(snapshots -> snapshots.first(isReached));
+  }
+
+  /** Returns the region's damaged snapshots. The set is a live view. */
+  public NavigableSet<SnapshotId> damaged(RegionId region) {
+    return Collections.unmodifiableNavigableSet(
+        damaged.getOrDefault(region, Collections.emptyNavigableSet()));
+  }
+
+  /**
+   * Returns the account's other copies of the same import that have this status.
+   *
+   * <p>An equal digest is not enough. An importer and its region together can claim the digest of
+   * an image that they may not read, and would then get its bytes as a repair.
+   */
+  public Stream<Snapshot> copiesOf(Snapshot snapshot, Snapshot.Status status) {
+    return SetMultimaps.of(copies, ContentKey.of(snapshot)).stream()
+        .filter(id -> !id.equals(snapshot.snapshotId()))
+        .flatMap(id -> state.snapshot(id).stream())
+        .filter(other -> other.status() == status);
+  }
+
+  /**
+   * Returns when the running or the next pass is due. Empty if the scrub is off, or the region is
+   * empty.
+   */
+  public Optional<Instant> dueAt(Scrub scrub) {
+    if (scrub.everySeconds() <= 0) {
+      return Optional.empty();
+    }
+    return oldest(scrub.region())
+        .map(Snapshot::createdAt)
+        .map(
+            created ->
+                scrub
+                    .last()
+                    .map(Scrub.FinishedPass::startedAt)
+                    .filter(created::isBefore)
+                    .orElse(created))
+        .map(since -> since.plusSeconds(scrub.everySeconds()));
+  }
+}

@@ -1,0 +1,21 @@
+package io.sealift.coordinator.state.index;
+
+import java.time.Instant;
+import java.util.Collection;
+import java.util.stream.Stream;
+
+/** An id with a time, ordered by time. Used for queues in which only the first entries are due. */
+public record TimestampedId<K extends Comparable<? super K>>(Instant at, K id)
+    implements Comparable<TimestampedId<K>> {
+  /** Returns the first entries of an ordered queue, as long as they are before this time. */
+  public static <K extends Comparable<? super K>> Stream<TimestampedId<K>> before(
+      Collection<TimestampedId<K>> queue, Instant time) {
+    return queue.stream().takeWhile(entry -> entry.at().isBefore(time));
+  }
+
+  @Override
+  public int compareTo(TimestampedId<K> other) {
+    int byTime = at.compareTo(other.at);
+    return byTime != 0 ? byTime : id.compareTo(other.id);
+  }
+}

@@ -1,0 +1,128 @@
+package io.sealift.coordinator.state.index;
+
+import io.sealift.coordinator.state.Entities;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.ImageStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derived index: how many stored images and snapshots the key ring alone can decrypt, without
+ * Vault. It keeps only the ids of protected images, so regions without Vault cost no memory.
+ */
+public final class VaultProtectionIndex {
+  private final Entities state;
+  private final ImageIndex imageIndex;
+  private final Map<RegionId, Long> snapshotsUnderVault = new HashMap<>();
+  private final Set<ImageId> underVault = new HashSet<>();
+  private final Map<RegionId, Map<AccountId, Long>> images = new HashMap<>();
+  private final Map<RegionId, Map<AccountId, Long>> snapshots = new HashMap<>();
+
+  VaultProtectionIndex(Entities state, ImageIndex imageIndex) {
+    this.state = state;
+    this.imageIndex = imageIndex;
+  }
+
+  void changed(@Nullable Entity before, @Nullable Entity after) {
+    if (before instanceof Image image) {
+      remove(image);
+    } else if (before instanceof Snapshot snapshot) {
+      count(snapshot, -1);
+    }
+    if (after instanceof Image image) {
+      add(image);
+    } else if (after instanceof Snapshot snapshot) {
+      count(snapshot, 1);
+    }
+  }
+
+  private void count(Snapshot snapshot, long more) {
+    if (needsVault(snapshot)) {
+      snapshotsUnderVault.merge(snapshot.region(), snapshot.isLost() ? 0 : more, Long::sum);
+      // A replay may read an image before its snapshots, so the images are checked again here.
+      for (ImageId id : imageIndex.usingSnapshot(snapshot.snapshotId())) {
+        state
+            .image(id)
+            .ifPresent(
+                image -> {
+                  remove(image);
+                  add(image);
+                });
+      }
+    } else if (snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost()) {
+      in(snapshots, snapshot.region()).merge(snapshot.account(), more, Long::sum);
+    }
+  }
+
+  private void add(Image image) {
+    if (image.snapshots().stream()
+        .allMatch(id -> state.snapshot(id).filter(VaultProtectionIndex::needsVault).isPresent())) {
+      underVault.add(image.imageId());
+    } else if (isStored(image)) {
+      in(images, image.region()).merge(image.account(), 1L, Long::sum);
+    }
+  }
+
+  private void remove(Image image) {
+    if (!underVault.remove(image.imageId()) && isStored(image)) {
+      in(images, image.region()).merge(image.account(), -1L, Long::sum);
+    }
+  }
+
+  private static boolean isStored(Image image) {
+    return image.isFinished() && image.status() != ImageStatus.LOST;
+  }
+
+  public static boolean needsVault(Snapshot snapshot) {
+    return snapshot.prepared().filter(prepared -> prepared.wrappedKey().needsVault()).isPresent();
+  }
+
+  private static Map<AccountId, Long> in(
+      Map<RegionId, Map<AccountId, Long>> counts, RegionId region) {
+    return counts.computeIfAbsent(region, any -> new HashMap<>());
+  }
+
+  public boolean dependsOnVault(RegionId region) {
+    return snapshotsUnderVault.getOrDefault(region, 0L) > 0;
+  }
+
+  /** Counts the images of these accounts that have a disk without Vault's protection. */
+  public long unprotectedImages(RegionId region, Predicate<AccountId> owners) {
+    return sum(images.getOrDefault(region, Map.of()), owners);
+  }
+
+  /**
+   * Counts these accounts' snapshots without Vault's protection, including those without an image.
+   */
+  public long unprotectedSnapshots(RegionId region, Predicate<AccountId> owners) {
+    return sum(snapshots.getOrDefault(region, Map.of()), owners);
+  }
+
+  /** Returns some of the unprotected images. They are the oldest, so the search ends soon. */
+  public List<Image> someUnprotected(RegionId region, Predicate<AccountId> owners, int most) {
+    long wanted = Math.min(most, unprotectedImages(region, owners));
+    return Stream.of(ImageStatus.values())
+        .flatMap(status -> imageIndex.ownedBy(owners, region, status).stream())
+        .filter(image -> isStored(image) && !underVault.contains(image.imageId()))
+        .limit(wanted)
+        .toList();
+  }
+
+  private static long sum(Map<AccountId, Long> counts, Predicate<AccountId> owners) {
+    return counts.entrySet().stream()
+        .filter(count -> owners.test(count.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+}

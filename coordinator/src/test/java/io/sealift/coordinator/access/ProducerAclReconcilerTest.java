@@ -1,0 +1,60 @@
+package io.sealift.coordinator.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.Account.StoredAccessKey;
+import io.sealift.coordinator.state.TestRegions;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.RandomIdSource;
+import io.sealift.net.kafka.AccountProducers;
+import io.sealift.net.kafka.Principals;
+import io.sealift.protocol.api.AccountRole;
+import io.sealift.security.signature.AccessKey;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ProducerAclReconcilerTest {
+  private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
+  private static final AccountId ALICE = new AccountId("alice");
+
+  private final ClusterState state = TestRegions.state();
+  private final StoredAccessKey key =
+      new StoredAccessKey(AccessKey.random(new RandomIdSource()).id(), "sealed", true)
+          .withKafka(Optional.of(true));
+
+  private AccountProducers wanted(StoredAccessKey... keys) {
+    Account account = new Account(ALICE, AccountRole.OPERATOR, List.of(keys), NOW);
+    state.apply(account.key(), account);
+    return ProducerAclReconciler.wanted(state, NOW);
+  }
+
+  @Test
+  void aDisabledExpiredOrForgottenKeyHasNoAccess() {
+    String user = Principals.producer(key.id());
+
+    assertThat(wanted(key).users()).isEqualTo(Map.of(user, ALICE));
+    assertThat(
+            List.of(
+                wanted(key.withEnabled(false)),
+                wanted(key.withExpiresAt(Optional.of(NOW))),
+                wanted()))
+        .allMatch(producers -> producers.excludes(user));
+  }
+
+  @Test
+  void anAccountGetsEventsUntilItsLastProducerIsDeleted() {
+    assertThat(wanted(key.withEnabled(false)).accounts()).containsExactly(ALICE);
+    assertThat(wanted(key.withKafka(Optional.empty())).accounts()).isEmpty();
+  }
+
+  @Test
+  void otherUsersOfKafkaKeepTheirRules() {
+    assertThat(List.of("producer", "producer-billing", "agent-north"))
+        .noneMatch(wanted(key)::excludes);
+  }
+}

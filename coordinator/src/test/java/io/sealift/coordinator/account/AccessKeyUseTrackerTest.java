@@ -1,0 +1,49 @@
+package io.sealift.coordinator.account;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.AccountCommand;
+import io.sealift.coordinator.engine.CommandSender;
+import io.sealift.coordinator.query.ClusterView;
+import io.sealift.coordinator.rules.AccountRules;
+import io.sealift.coordinator.state.Account;
+import io.sealift.model.AccountId;
+import io.sealift.protocol.api.AccountRole;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class AccessKeyUseTrackerTest {
+  @Test
+  void theJournalGetsOneUseOfABusyKeyInAnHour() {
+    Account.StoredAccessKey key = new Account.StoredAccessKey("ak-host", "sealed", true);
+    Account account =
+        new Account(new AccountId("acme"), AccountRole.OPERATOR, List.of(key), Instant.EPOCH);
+    ClusterView view = new ClusterView();
+    view.apply(account.key(), account);
+    List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();
+    CommandSender engine =
+        (caller, trace, command, accessKeyId) -> {
+          AccountCommand.RecordKeyUses uses = (AccountCommand.RecordKeyUses) command;
+          sent.add(uses);
+          view.read(state -> AccountRules.recordUses(state, uses))
+              .put()
+              .forEach(use -> view.apply(use.key(), use));
+          return new CompletableFuture<>();
+        };
+    AccessKeyUseTracker uses = new AccessKeyUseTracker();
+
+    for (int minute = 0; minute < 150; minute++) {
+      uses.used(Identity.of(account, key), Instant.EPOCH.plusSeconds(60L * minute));
+      uses.flush(view, engine);
+    }
+
+    assertThat(sent).hasSize(3);
+    view.visit(
+        state ->
+            assertThat(new AccessKeyUseTracker().of(state, key.id()))
+                .contains(Instant.EPOCH.plusSeconds(7200)));
+  }
+}

@@ -1,0 +1,216 @@
+package io.sealift.agent;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.diagnosis.DiagnosisSender;
+import io.sealift.agent.diagnosis.DiagnosticStateStore;
+import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.model.AgentName;
+import io.sealift.model.RegionId;
+import io.sealift.net.dial.AgentPorts;
+import io.sealift.operations.doctor.CheckRunner;
+import io.sealift.operations.doctor.MachineChecks;
+import io.sealift.operations.doctor.NetworkChecks;
+import io.sealift.operations.doctor.RecentLog;
+import io.sealift.operations.doctor.SecretRedactor;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.CheckResult;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.MonotonicClock;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.security.ticket.CoordinatorTime;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Runs an agent's diagnosis from before its start until its end, because a failed start needs it
+ * most. Thread-safe.
+ */
+final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
+  /** An agent that has not joined after this time reports what it waits for. */
+  private static final Duration START = Duration.ofSeconds(20);
+
+  private static final Duration STEP = Duration.ofMillis(500);
+  private static final Duration SAVE = Duration.ofSeconds(5);
+
+  /** The parts of an agent that has opened its store. */
+  record AgentComponents(
+      KafkaReporter reporter,
+      ClusterSession session,
+      AgentServices services,
+      CoordinatorTime time,
+      Supplier<Optional<String>> whyNotReady) {}
+
+  private final RegionAgentSettings settings;
+  private final AgentStatus status;
+  private final AgentChecks checks;
+  private final DiagnosticStateStore notebook;
+  private final DiagnosisSender sender;
+  private final BackgroundScheduler steps = new BackgroundScheduler("diagnosis");
+  private final BackgroundScheduler saves = new BackgroundScheduler("notes");
+  private volatile Optional<AgentComponents> opened = Optional.empty();
+  private volatile Optional<String> failure = Optional.empty();
+
+  AgentDiagnostics(RegionAgentSettings settings, AgentStatus status) {
+    this.settings = settings;
+    this.status = status;
+    this.checks = new AgentChecks(settings);
+    SecretRedactor redaction = new SecretRedactor();
+    this.notebook =
+        new DiagnosticStateStore(
+            checks.notesFile(),
+            RecentLog.OF_PROCESS,
+            () -> checks.registerSecrets(redaction),
+            Clock.systemUTC());
+    this.sender =
+        new DiagnosisSender(new AgentName(settings.region(), settings.agentId()), this, notebook);
+  }
+
+  void start() {
+    MonotonicClock steady = new MonotonicClock();
+    Instant late = steady.instant().plus(START);
+    steps.repeat(
+        STEP,
+        STEP,
+        () -> {
+          boolean hasStarted = status.joined().isDone() || steady.instant().isAfter(late);
+          if (hasStarted && opened.map(parts -> parts.session().speaksForAgent()).orElse(true)) {
+
+            sender.step(steady.instant());
+          }
+        });
+  }
+
+  void opened(AgentComponents parts, MeterRegistry meters) {
+    opened = Optional.of(parts);
+    parts.session().observer = sender::onMessage;
+    saves.repeat(
+        Duration.ZERO,
+        SAVE,
+        () -> {
+          var sources = sources(parts);
+          notebook.change(notes -> notes.withSources(sources));
+          notebook.save();
+        });
+    Gauge.builder(
+            MetricNames.AGENT_CLOCK_OFFSET,
+            () ->
+                parts
+                    .time()
+                    .clockOffset()
+                    .map(ahead -> (double) ahead.plusMillis(500).toSeconds())
+                    .orElse(Double.NaN))
+        .baseUnit("seconds")
+        .register(meters);
+  }
+
+  /**
+   * Returns the agent that the network check must reach: one of the hub, or else of the head
+   * office. Other sites are not checked, because they may be behind NAT.
+   */
+  private List<NetworkChecks.AgentAddress> sources(AgentComponents parts) {
+    SourceAgents agents = parts.services().sources();
+    Optional<RegionId> hub = parts.services().directives().hub();
+    return agents.agents().regions().stream()
+        .filter(parts.services().directives()::fetchesFrom)
+        .flatMap(region -> agents.live(region).stream())
+        .filter(
+            agent ->
+                hub.isPresent()
+                    || settings
+                        .kafka()
+                        .bootstrapServers()
+                        .startsWith(agent.controlEndpoint().host() + ":"))
+        .limit(1)
+        .map(
+            agent ->
+                new NetworkChecks.AgentAddress(
+                    agent.region(),
+                    AgentPorts.of(agent),
+                    Optional.of(agent.blockEndpoint().port()),
+                    agent.certificateSha256()))
+        .toList();
+  }
+
+  @Override
+  public boolean isCutOff() {
+    return opened.filter(parts -> parts.session().isCutOff()).isPresent();
+  }
+
+  @Override
+  public List<CheckResult> checkMachine() throws InterruptedException {
+    CheckRunner list = new CheckRunner();
+    list.add(
+        checks.readiness(
+            failure.or(opened.map(AgentComponents::whyNotReady).orElse(status::whyNotReady))));
+    checks.startMachineChecks(list);
+    list.add(MachineChecks.clock(opened.flatMap(parts -> parts.time().clockOffset())));
+    return list.results();
+  }
+
+  @Override
+  public List<CheckResult> checkNetwork() throws InterruptedException {
+    CheckRunner list = new CheckRunner();
+    checks.startNetworkChecks(list, opened.map(this::sources).orElse(List.of()));
+    return list.results();
+  }
+
+  @Override
+  public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {
+    Optional<AgentComponents> parts = opened;
+    if (parts.isPresent()) {
+      return parts.get().reporter().deliver(report);
+    }
+    // The producer would wait for a missing Kafka, and so delay the error of a failed start.
+    if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
+      return false;
+    }
+    try (KafkaReporter own = new KafkaReporter(settings.kafka(), settings.region())) {
+      return own.deliver(report);
+    }
+  }
+
+  /**
+   * Records in the diagnostic state that the agent has stopped. Must be called while its reporter
+   * is open.
+   */
+  void close() {
+    steps.close();
+    saves.close();
+    if (opened.isPresent()) {
+      end(Optional.ofNullable(status.failure().getNow(null)));
+      opened = Optional.empty();
+    }
+  }
+
+  /**
+   * Records and reports a failed start. Writes nothing if another process runs with this agent id,
+   * or if the data has an unsupported format.
+   */
+  void couldNotStart(Exception problem) {
+    if (failure.isEmpty()
+        && !notebook.belongsToOther()
+        && DataFormat.refusalIn(problem).isEmpty()) {
+      end(Optional.of(String.valueOf(problem.getMessage())));
+    }
+  }
+
+  private void end(Optional<String> reason) {
+    failure = reason;
+    try {
+      if (reason.isPresent()) {
+        sender.failed(reason.get());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    notebook.change(notes -> notes.withHasEnded(true));
+    notebook.save();
+  }
+}

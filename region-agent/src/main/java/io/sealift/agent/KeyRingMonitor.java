@@ -1,0 +1,250 @@
+package io.sealift.agent;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.kms.local.KeyDirectiveTracker;
+import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.kms.local.RegionKeyRing;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RandomIdSource;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.ReportMessage.KeyRingChecked;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.BackgroundScheduler;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the agent's key ring with the journal, at the start and then every two seconds, and
+ * reports the differences. An agent without its region's ring does not start. A running agent waits
+ * until the ring is back. An outage of Vault or of the bucket says nothing about the ring: the
+ * agent waits, also at its start.
+ *
+ * <p>Used by the starting thread, and then by its own. Any thread may call {@link #protection}.
+ */
+final class KeyRingMonitor implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  // Offers repeat quickly, because a broker may delay a response until it has the next one.
+  private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * Even a healthy ring is reported once in this many checks, because the journal may have been
+   * lost.
+   */
+  private static final int QUIET_CHECKS = 15;
+
+  private final RegionAgentSettings settings;
+  private final RegionKeyRing ring;
+  private final KeyDirectiveTracker known;
+  private final Consumer<KeyRingChecked> reporter;
+  private final BooleanSupplier storeIsEmpty;
+  private final BackgroundScheduler timer = new BackgroundScheduler("key-ring");
+  private Optional<String> logged = Optional.empty();
+  private @Nullable KeyRingChecked reported;
+  private long checks;
+  private volatile Optional<String> outage = Optional.empty();
+
+  KeyRingMonitor(
+      RegionAgentSettings settings,
+      RegionKeyRing ring,
+      KeyDirectiveTracker known,
+      Consumer<KeyRingChecked> reporter,
+      BooleanSupplier storeIsEmpty) {
+    this.settings = settings;
+    this.ring = ring;
+    this.known = known;
+    this.reporter = reporter;
+    this.storeIsEmpty = storeIsEmpty;
+  }
+
+  /**
+   * Waits until a coordinator has accepted the ring, and starts the checks. The store must be
+   * accepted first: its directive follows those about the ring.
+   *
+   * @throws KmsException if the directory does not hold the region's ring
+   */
+  void start() throws KmsException, InterruptedException {
+    while (true) {
+      boolean decided = known.ring().ringId().isPresent();
+      KeyRingChecked report = checkWithRetries();
+      send(report);
+      if (report.problem().isPresent()) {
+        throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, report.problem().get().text());
+      }
+      if (decided) {
+        break;
+      }
+      known.awaitRing(OFFER_INTERVAL);
+    }
+    timer.repeat(PERIOD, PERIOD, this::watch);
+  }
+
+  private KeyRingChecked checkWithRetries() throws InterruptedException {
+    for (RetryLoop retries = new RetryLoop(Backoff.KEY_SERVICE); ; retries.pause()) {
+      try {
+        KeyRingChecked report = check(true);
+        note(Optional.empty());
+        return report;
+      } catch (KmsException e) {
+        note(Optional.ofNullable(e.getMessage()));
+      }
+    }
+  }
+
+  /** Returns how the key ring is protected, and the current outage, if any. Never blocks. */
+  KeyProtection protection() {
+    return new KeyProtection(settings.keys().kind(), outage.map(UntrustedText::new));
+  }
+
+  private void note(Optional<String> newest) {
+    if (!newest.equals(outage)) {
+      newest.ifPresentOrElse(
+          reason ->
+              LOGGER
+                  .atWarn()
+                  .addKeyValue("region", settings.region())
+                  .addKeyValue("reason", reason)
+                  .log("waiting for the region's keys"),
+          () ->
+              LOGGER
+                  .atInfo()
+                  .addKeyValue("region", settings.region())
+                  .log("the wait for the region's keys has ended"));
+      outage = newest;
+    }
+  }
+
+  private void watch() {
+    note(ring.outerProblem());
+    try {
+      report(check(false));
+    } catch (KmsException e) {
+      // The status of the store or of Vault shows the outage.
+      LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("key ring cannot be checked");
+    }
+  }
+
+  private void report(KeyRingChecked report) {
+    KeyRingAccepted accepted = known.ring();
+    Optional<String> problem =
+        report
+            .problem()
+            .map(UntrustedText::text)
+            .or(
+                () ->
+                    report
+                        .ring()
+                        .filter(found -> !found.missing().isEmpty())
+                        .map(found -> "it lacks keys or versions that the journal knows"));
+    checks++;
+    if (problem.isPresent()
+        || !report.equals(reported)
+        || !accepted.inOrder()
+        || accepted.ringId().isEmpty()
+        || checks % QUIET_CHECKS == 0) {
+      send(report);
+      reported = report;
+    }
+    if (!problem.equals(logged)) {
+      problem.ifPresentOrElse(
+          reason ->
+              LOGGER
+                  .atError()
+                  .addKeyValue("region", settings.region())
+                  .addKeyValue("reason", reason)
+                  .log("key ring is missing or outdated"),
+          () ->
+              LOGGER.atInfo().addKeyValue("region", settings.region()).log("key ring is in order"));
+      logged = problem;
+    }
+  }
+
+  /**
+   * Sends the report, and adds whether the store has snapshots. Only this method asks the store, so
+   * that a bucket does not get a request for every check.
+   */
+  private void send(KeyRingChecked report) {
+    reporter.accept(report.withHasSnapshots(!storeIsEmpty.getAsBoolean()));
+  }
+
+  /**
+   * Checks the key ring, and creates it if allowed. Problems go into the report; only an outage of
+   * Vault or the bucket throws.
+   */
+  private KeyRingChecked check(boolean starting) throws KmsException {
+    KeyRingAccepted accepted = known.ring();
+    Optional<KeyRingFindings> found = Optional.empty();
+    Optional<String> problem = Optional.empty();
+    Optional<String> signer = Optional.empty();
+    try {
+      if (starting) {
+        ring.migrateToBucket();
+      }
+      if (!ring.exists() && mayCreate(accepted)) {
+        ring.create(new RandomIdSource());
+      }
+      if (ring.exists()) {
+        KeyRingFindings findings = ring.check();
+        found = Optional.of(findings);
+        signer = Optional.of(ring.backupSigner());
+        if (accepted.ringId().filter(id -> !id.equals(findings.ringId())).isPresent()) {
+          problem = Optional.of(advice("%s holds another key ring than region %s's"));
+        }
+      } else if (KeyRingLocation.cameFromBucket(settings.storeDirectory())
+          && !ring.location().isInBucket()) {
+        problem =
+            Optional.of(
+                "the key ring came from a bucket: move the files in %s/keys to %s"
+                    .formatted(settings.storeDirectory(), ring.location()));
+      } else {
+        problem = Optional.of(advice("there is no key ring in %s, but region %s needs its keys"));
+      }
+    } catch (KmsException e) {
+      if (e.isOutage()) {
+        throw e;
+      }
+      problem = Optional.of(String.valueOf(e.getMessage()));
+    }
+    return new KeyRingChecked(
+        settings.agentId(),
+        settings.region(),
+        accepted.givenUpAt(),
+        found,
+        problem.map(UntrustedText::new),
+        starting && problem.isPresent(),
+        signer,
+        false);
+  }
+
+  /**
+   * Whether a new key ring may be created. It could not open existing snapshots, so the store must
+   * be empty, unless the old ring was given up.
+   */
+  private boolean mayCreate(KeyRingAccepted accepted) {
+    return accepted.ringId().isEmpty()
+        && (accepted.givenUpAt().isPresent() || storeIsEmpty.getAsBoolean());
+  }
+
+  private String advice(String problem) throws KmsException {
+    return problem.formatted(ring.location(), settings.region())
+        + (ring.location().isInBucket() ? ": put" : ": mount")
+        + " the region's key ring there, or restore it from a backup; if it is lost:"
+        + " sealift region accept-key-ring "
+        + settings.region();
+  }
+
+  @Override
+  public void close() {
+    timer.close();
+  }
+}

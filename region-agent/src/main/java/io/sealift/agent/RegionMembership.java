@@ -1,0 +1,124 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.transfer.SourceAgents;
+import io.sealift.model.AgentId;
+import io.sealift.model.AgentName;
+import io.sealift.model.FailureCode;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessage.IdClaimed;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides whether an agent may work for its region. Safe for use by many threads. */
+final class RegionMembership {
+  private static final Logger LOGGER = LoggerFactory.getLogger(RegionMembership.class);
+  private static final int QUIET_CLAIMS = 3;
+
+  private final AgentName own;
+  private final SourceAgents sources;
+  private final Optional<String> singleAgentReason;
+  private final String machine;
+  private boolean isGranted;
+  private Optional<Endpoint> heldAt = Optional.empty();
+
+  RegionMembership(AgentName own, SourceAgents sources, StoreStatus store, String machine) {
+    this.own = own;
+    this.sources = sources;
+    this.singleAgentReason = store.singleAgentReason().map(UntrustedText::text);
+    this.machine = machine;
+  }
+
+  synchronized void heard(ClaimAnswered answer) {
+    if (answer.machine().equals(machine)) {
+      heldAt = answer.heldAt();
+      isGranted = heldAt.isEmpty();
+      notifyAll();
+    } else if (answer.agentId().equals(own.agentId()) && answer.heldAt().isEmpty()) {
+      isGranted = false;
+    }
+  }
+
+  synchronized boolean isClone() {
+    return heldAt.isPresent();
+  }
+
+  synchronized boolean hasId() {
+    return isGranted;
+  }
+
+  /** Claims the agent's id until this machine has it. A grant outlasts a restart of the agent. */
+  synchronized void awaitId(
+      Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
+      throws InterruptedException {
+    boolean hasWarned = false;
+    for (int tries = 0; !isGranted; tries++) {
+      if (heldAt.isPresent()) {
+        String reason =
+            ("this machine is a clone: agent %s runs at %s; stop this machine, or stop that one"
+                    + " and reboot this one")
+                .formatted(own.agentId(), heldAt.get());
+        if (!hasWarned) {
+          hasWarned = true;
+          LOGGER.atWarn().addKeyValue("reason", reason).log("region agent only serves its hosts");
+        }
+        waits.accept(reason);
+      } else if (tries >= QUIET_CLAIMS) {
+        waits.accept("no coordinator has granted the agent's id yet");
+      }
+      claims.accept(new IdClaimed(own.agentId(), own.region(), machine, address.get(), heldAt));
+      TimeUnit.SECONDS.timedWait(this, 1);
+    }
+  }
+
+  /** Refuses to start a second agent where only one is safe. */
+  void requireRoom() throws StoreException {
+    Optional<String> refusal = refusal(other -> true);
+    if (refusal.isPresent()) {
+      throw new StoreException(FailureCode.STORE_FAILED, refusal.get());
+    }
+    singleAgentReason.ifPresent(
+        reason ->
+            LOGGER
+                .atWarn()
+                .addKeyValue("region", own.region())
+                .addKeyValue("reason", reason)
+                .log("this region can have only one agent"));
+  }
+
+  /**
+   * Why a running agent must stop. Of two that started at once, the one with the smaller id stays.
+   */
+  synchronized Optional<String> reasonToStop() {
+    return isGranted
+        ? refusal(other -> other.compareTo(own.agentId()) < 0)
+        : Optional.of("another machine has become agent " + own.agentId() + " meanwhile");
+  }
+
+  boolean isRemoved() {
+    return sources.agents().isRemoved(own.region());
+  }
+
+  private Optional<String> refusal(Predicate<AgentId> wins) {
+    return singleAgentReason.flatMap(
+        reason ->
+            sources.live(own.region()).stream()
+                .map(AgentRegistered::agentId)
+                .filter(other -> !other.equals(own.agentId()))
+                .filter(wins)
+                .findFirst()
+                .map(
+                    other ->
+                        "region %s can have only one agent: %s; stop agent %s first"
+                            .formatted(own.region(), reason, other)));
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.agent;
+
+import io.sealift.agent.store.SegmentStore;
+import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreSpace;
+import io.sealift.model.WriteRefusal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the store for its space on behalf of the heartbeat and the metrics. They must not hang with
+ * the store, or the agent would seem dead. Thread-safe.
+ */
+final class StoreMonitor {
+  static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(StoreMonitor.class);
+  private static final int HANG_SECONDS = 20;
+  private static final int WRITE_SECONDS = 10;
+
+  private final SegmentStore store;
+  private final AtomicInteger silentSeconds = new AtomicInteger();
+  private final AtomicInteger busySeconds = new AtomicInteger();
+  private volatile StoreSpace space = new StoreSpace(0, 0);
+  private volatile Optional<String> failure = Optional.empty();
+
+  StoreMonitor(SegmentStore store) {
+    this.store = store;
+    ask();
+  }
+
+  /** Refreshes the store's free space and health. Blocks for as long as the store hangs. */
+  void ask() {
+    try {
+      space = store.space();
+      // Test a write, as a frozen disk still answers reads. Skip it when idle, so disks can sleep.
+      if (busySeconds.get() >= WRITE_SECONDS || failure.isPresent()) {
+        busySeconds.set(0);
+        store.requireWrites();
+      }
+      failure = Optional.empty();
+    } catch (StoreException e) {
+      if (failure.isEmpty()) {
+        LOGGER.atWarn().setCause(e).log("store cannot be checked");
+      }
+      // A full or read-only disk can still be read, and is reported separately as a write problem.
+      failure =
+          WriteRefusal.ofDisk(e).isPresent()
+              ? Optional.empty()
+              : Optional.ofNullable(e.getMessage());
+    }
+    silentSeconds.set(0);
+  }
+
+  /** Calls {@code lost} when the directory no longer holds the accepted store. */
+  void check(StoreAdmission admission, Runnable lost) {
+    try {
+      if (!store.checkHealth() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {
+        lost.run();
+      }
+    } catch (StoreException e) {
+      // The store may become available again. Until then, each operation that needs it fails.
+      LOGGER.atWarn().setCause(e).log("store cannot be checked");
+    }
+  }
+
+  /**
+   * Advances the timeouts; call it once a second. Counts calls instead of reading a clock, because
+   * the process may have been suspended.
+   */
+  void tick(boolean hasAttempts) {
+    silentSeconds.incrementAndGet();
+    busySeconds.updateAndGet(seconds -> hasAttempts ? seconds + 1 : 0);
+  }
+
+  StoreSpace space() {
+    return space;
+  }
+
+  Optional<String> problem() {
+    return silentSeconds.get() > HANG_SECONDS
+        ? Optional.of("the store has not answered for more than %d s".formatted(HANG_SECONDS))
+        : store.problem().or(() -> failure);
+  }
+}

@@ -1,0 +1,184 @@
+package io.sealift.agent;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.intake.KafkaReporter;
+import io.sealift.agent.kms.local.KeyRingLocation;
+import io.sealift.agent.store.StoreAdmission;
+import io.sealift.agent.store.StoreAdmission.Verdict;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreMarker;
+import io.sealift.model.FailureCode;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.AgentMessage.StoreOffered;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.file.DataFormat;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the agent's store accepted by a coordinator. Until then, the agent takes no tasks and is not
+ * registered. An agent with another store than its region's does not start.
+ */
+final class StoreRegistration implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(StoreRegistration.class);
+
+  // Offers repeat quickly, because a broker may delay a response for up to two seconds, unless it
+  // has the next one.
+  private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
+
+  /** A store that belongs to another cluster is refused after this many offers. */
+  private static final int FOREIGN_OFFERS = 20;
+
+  private final RegionAgentSettings settings;
+  private final RegionId region;
+  private final KafkaReporter reporter;
+  private final StoreLocation location;
+  private final OpenedStore opened;
+  private final WritabilityMonitor writes;
+
+  /** Checks and opens the store. If it cannot be used, reports that before it fails. */
+  StoreRegistration(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
+      throws StoreException {
+    this.settings = settings;
+    this.region = settings.region();
+    this.reporter = reporter;
+    this.location = settings.storeLocation(meters);
+    try {
+      this.opened = openWithRetries();
+    } catch (StoreException e) {
+      // If the store's data format is unsupported, report nothing: its cluster must not change.
+      if (DataFormat.refusalIn(e).isEmpty()) {
+        offer(Optional.empty());
+      }
+      location.close();
+      throw e;
+    }
+    this.writes = new WritabilityMonitor(settings, opened.store());
+  }
+
+  private OpenedStore openWithRetries() throws StoreException {
+    RetryLoop retries = new RetryLoop(Backoff.CONNECTION);
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return OpenedStore.at(location, settings);
+      } catch (StoreException e) {
+        if (isFirst && e.code().isOutage()) {
+          LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("waiting for the store");
+        }
+        e.awaitRetry(retries);
+      }
+    }
+  }
+
+  StoreLocation location() {
+    return location;
+  }
+
+  WritabilityMonitor writes() {
+    return writes;
+  }
+
+  OpenedStore opened() {
+    return opened;
+  }
+
+  /** Returns the store's status for the agent's registration, without accessing the store. */
+  StoreStatus status(KeyProtection keys, Optional<String> problem) {
+    if (settings.bucket().isEmpty()) {
+      return new StoreStatus(
+          StoreStatus.Kind.DIRECTORY,
+          location.toString(),
+          Optional.empty(),
+          problem.map(UntrustedText::new),
+          writes.problem());
+    }
+    return new StoreStatus(
+        StoreStatus.Kind.S3,
+        location.toString(),
+        KeyRingLocation.whyNotShared(
+                opened.hasConditions(), keys.kind() == KeyProtection.Kind.VAULT)
+            .map(UntrustedText::new),
+        problem.map(UntrustedText::new),
+        writes.problem());
+  }
+
+  /** Waits until a coordinator has accepted the store. Fails if the region has another store. */
+  void await(StoreAdmission admission, Consumer<String> waits)
+      throws StoreException, InterruptedException {
+    StoreMarker marker = opened.marker();
+    Verdict verdict = admission.verdict();
+    for (int offers = 0;
+        verdict == Verdict.UNKNOWN
+            || (verdict == Verdict.ANOTHER_CLUSTER && offers < FOREIGN_OFFERS);
+        offers++) {
+      offer(Optional.of(marker.identity()));
+      verdict = admission.await(OFFER_INTERVAL);
+    }
+    if (verdict != Verdict.ACCEPTED) {
+      offer(Optional.of(marker.identity()));
+      throw new StoreException(FailureCode.STORE_FAILED, refusal(verdict));
+    }
+    // No work may start before the marker names the cluster. The agent serves its hosts meanwhile.
+    for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
+      try {
+        marker.recordCluster(admission.identity());
+        return;
+      } catch (StoreException e) {
+        if (!e.code().isOutage() && e.code() != FailureCode.NO_SPACE) {
+          throw e;
+        }
+        waits.accept(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
+  /** Reports that the agent has lost its store, and returns a one-line reason for the operator. */
+  String lost() {
+    offer(Optional.empty());
+    return "%s is not region %s's store any more: %s and start the agent again"
+        .formatted(location, region, location.advice());
+  }
+
+  private void offer(Optional<StoreIdentity> store) {
+    reporter.register(new StoreOffered(settings.agentId(), region, store, Instant.now()));
+  }
+
+  private String refusal(Verdict verdict) {
+    if (verdict == Verdict.ANOTHER_CLUSTER) {
+      return "%s is another cluster's store: give region %s a store of its own"
+          .formatted(location, region);
+    }
+    return ("%s is not region %s's store, but %s: %s and start again;"
+            + " if its disk is lost: sealift region accept-store %s")
+        .formatted(
+            location,
+            region,
+            isEmpty() ? "an empty one" : "another one",
+            location.advice(),
+            region);
+  }
+
+  /** Whether the store has no snapshots. In an outage, whether it had none at the start. */
+  boolean isEmpty() {
+    try {
+      return location.isEmpty();
+    } catch (StoreException e) {
+      return opened.wasEmpty();
+    }
+  }
+
+  @Override
+  public void close() {
+    location.close();
+  }
+}

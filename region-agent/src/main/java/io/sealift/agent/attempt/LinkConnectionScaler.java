@@ -1,0 +1,139 @@
+package io.sealift.agent.attempt;
+
+import io.sealift.model.AttemptId;
+import io.sealift.model.CopyJobId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides how many connections all pulls from one region use together.
+ *
+ * <p>A connection sends one window of bytes per round trip, and each lost packet makes its window
+ * smaller. So a link with high latency needs several connections. It gets one more than its
+ * measured rate needs. If the link becomes faster by that, it gets another one. Takes the time as a
+ * parameter. Safe for use by many threads.
+ */
+public final class LinkConnectionScaler {
+  /** The most connections to one region, unless more attempts pull from it. */
+  public static final int MAX = 32;
+
+  /**
+   * The smallest window that a connection should have. TCP starts with 10 packets, which is a
+   * little less.
+   */
+  private static final int WINDOW_BYTES = 16 << 10;
+
+  /**
+   * The round-trip time from which a link needs several connections. With a shorter round trip, one
+   * connection is as fast as the attempt that reads it.
+   */
+  private static final long LONG_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** How many round trips one measurement of the rate takes. */
+  private static final int ROUND_TRIPS = 4;
+
+  private final Semaphore further;
+
+  /** The attempts that have parts which no connection pulls yet, with their jobs. Oldest first. */
+  private final Map<AttemptId, CopyJobId> eager = new LinkedHashMap<>();
+
+  private int used;
+  private int needed = 1;
+  private long roundTripNanos = Long.MAX_VALUE;
+  private long shortestNanos = Long.MAX_VALUE;
+  private long sinceNanos;
+  private long bytes;
+
+  /**
+   * A link without connections.
+   *
+   * @param further one permit for each connection beside the first ones of the attempts. All links
+   *     of an agent share them, because each connection needs memory
+   */
+  public LinkConnectionScaler(Semaphore further) {
+    this.further = further;
+  }
+
+  /** Whether one connection per attempt may be too few. True until the first answer. */
+  public synchronized boolean hasHighLatency() {
+    return roundTripNanos >= LONG_NANOS;
+  }
+
+  public synchronized int used() {
+    return used;
+  }
+
+  /** Counts the first connection of an attempt, which is always allowed. */
+  public synchronized void begin(CopyJobId job, AttemptId attempt, long nanos) {
+    if (used == 0) {
+      measureFrom(nanos);
+    }
+    used++;
+    eager.put(attempt, job);
+  }
+
+  public synchronized void end(AttemptId attempt) {
+    used--;
+    eager.remove(attempt);
+  }
+
+  /**
+   * Records that each part of the attempt has a connection, so further connections go to other
+   * attempts.
+   */
+  public synchronized void markSaturated(AttemptId attempt) {
+    eager.remove(attempt);
+  }
+
+  /**
+   * Counts one more connection of the attempt, if the link needs it. A job's oldest attempt gets
+   * all of them. So its attempts do not end at the same time, and the link is never idle.
+   */
+  public synchronized boolean add(AttemptId attempt) {
+    CopyJobId job = eager.get(attempt);
+    boolean isOldest =
+        eager.entrySet().stream()
+            .filter(each -> each.getValue().equals(job))
+            .findFirst()
+            .filter(oldest -> oldest.getKey().equals(attempt))
+            .isPresent();
+    if (!isOldest || used >= needed || !further.tryAcquire()) {
+      return false;
+    }
+    used++;
+    return true;
+  }
+
+  /** Releases a connection that {@link #add} has granted. */
+  public synchronized void remove() {
+    used--;
+    further.release();
+  }
+
+  /**
+   * Records bytes that arrived.
+   *
+   * @param tripNanos the round trip of their connection
+   */
+  public synchronized void arrived(long count, long tripNanos, long nanos) {
+    bytes += count;
+    shortestNanos = Math.min(shortestNanos, tripNanos);
+    if (roundTripNanos == Long.MAX_VALUE) {
+      roundTripNanos = tripNanos;
+    }
+    long elapsed = nanos - sinceNanos;
+    if (elapsed >= ROUND_TRIPS * roundTripNanos) {
+      roundTripNanos = Math.min(roundTripNanos, shortestNanos);
+      double perRoundTrip = (double) bytes / elapsed * roundTripNanos;
+      needed = hasHighLatency() ? (int) Math.min(MAX, 2 + perRoundTrip / WINDOW_BYTES) : 1;
+      measureFrom(nanos);
+    }
+  }
+
+  private void measureFrom(long nanos) {
+    sinceNanos = nanos;
+    bytes = 0;
+  }
+}

@@ -1,0 +1,105 @@
+package io.sealift.agent.attempt;
+
+import io.sealift.protocol.message.AgentMessage;
+
+/**
+ * Divides an agent's heap among its transfers. Each kind of work has its own share, so that none
+ * uses the memory of another one. The limits hold for blocks of 512 KiB, which all new images have.
+ *
+ * @param heapBytes the largest size of the heap
+ * @param wantedSlots the number of slots in the settings
+ */
+public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
+  /** The size of a usual block. */
+  public static final int BLOCK_BYTES = 512 << 10;
+
+  /**
+   * The heap that one attempt needs. It has three buffers to open and check a block, two to
+   * compress and seal it, and two for the older version. Each of its three ciphers may need one
+   * more.
+   */
+  static final int ATTEMPT_BYTES = 10 * BLOCK_BYTES;
+
+  /**
+   * The heap that one connection needs to buffer a patch window. It is an average, because few
+   * windows have the maximum size or are being decrypted.
+   */
+  static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
+
+  /**
+   * The heap that one upload or download needs: that of an attempt with two connections. Bytes that
+   * have arrived wait in direct memory.
+   */
+  static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
+
+  /**
+   * How many attempts may run in addition to the slots: those with a rate limit, and one that is
+   * ready to start or runs on a long link.
+   */
+  private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
+
+  private static final int MAX_USER_TRANSFERS = 48;
+
+  /** Divides the heap of this process. */
+  public static TransferMemoryBudget ofProcess(int wantedSlots) {
+    return new TransferMemoryBudget(Runtime.getRuntime().maxMemory(), wantedSlots);
+  }
+
+  /** Bytes of heap for copies from other agents. */
+  long copies() {
+    return heapBytes / 4;
+  }
+
+  /** Bytes of heap for relaying a bucket's files to other agents. */
+  public long relays() {
+    return heapBytes * 3 / 32;
+  }
+
+  /** Bytes of heap for users' uploads and downloads. */
+  long users() {
+    return heapBytes * 3 / 16;
+  }
+
+  /** Bytes of heap for the page indexes of the older versions that patches are made against. */
+  public long pageIndexes() {
+    return heapBytes * 3 / 16;
+  }
+
+  /** Bytes of heap for the patch windows that are being made or applied. */
+  public long units() {
+    return heapBytes * 5 / 32;
+  }
+
+  /** The number of transfers of users that may run at once. */
+  public int userTransfers() {
+    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, users() / USER_BYTES));
+  }
+
+  /**
+   * The requests of read sessions that may run at once. They have a separate limit, so that a VM
+   * does not wait for a slow export.
+   */
+  public int reads() {
+    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
+  }
+
+  /**
+   * The wanted slots, or fewer if the heap is too small for them. The documented heap sizes must
+   * suffice also with the serial collector, which reports a thirtieth less than {@code -Xmx}.
+   */
+  public int slots() {
+    long attempts = copies() * 15 / 16 / (ATTEMPT_BYTES + CONNECTION_BYTES);
+    return (int) Math.max(1, Math.min(wantedSlots, attempts - BESIDE_SLOTS));
+  }
+
+  /** The most attempts that run at once. */
+  public int attempts() {
+    return slots() + BESIDE_SLOTS;
+  }
+
+  /** How many connections high-latency links may open in addition to each attempt's first one. */
+  public int furtherConnections() {
+    long left = copies() - (long) attempts() * (ATTEMPT_BYTES + CONNECTION_BYTES);
+    return (int) Math.max(0, Math.min(LinkConnectionScaler.MAX, left / CONNECTION_BYTES));
+  }
+}

@@ -1,0 +1,123 @@
+package io.sealift.agent.diagnosis;
+
+import io.sealift.operations.doctor.NetworkChecks;
+import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AwayPeriod;
+import io.sealift.protocol.message.AwayPeriod.Cause;
+import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.file.BootId;
+import io.sealift.runtime.file.StateFile;
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The diagnostic state that an agent saves for its next start and for the doctor. The file has no
+ * secret, and may be deleted.
+ *
+ * @param aliveAt renewed each minute, so it dates a crash
+ * @param failure why the agent could not continue
+ * @param reportedFailure keeps a service that fails at each start from reporting each time
+ * @param answered the last request that got its answer
+ * @param sources the agents that this site must reach
+ */
+@RecordBuilder
+public record DiagnosticState(
+    String bootId,
+    long pid,
+    Instant aliveAt,
+    boolean hasEnded,
+    Optional<UntrustedText> failure,
+    Optional<UntrustedText> reportedFailure,
+    long answered,
+    List<NetworkChecks.AgentAddress> sources,
+    List<AwayPeriod> absences,
+    List<UntrustedText> log)
+    implements DiagnosticStateBuilder.With {
+
+  /** Empty if the file is missing or damaged. */
+  public static Optional<DiagnosticState> read(Path file) {
+    return StateFile.of(file, DiagnosticState.class).readOrEmpty();
+  }
+
+  static DiagnosticState first(Instant now) {
+    return new DiagnosticState(
+        BootId.OWN,
+        ProcessHandle.current().pid(),
+        now,
+        false,
+        Optional.empty(),
+        Optional.empty(),
+        0,
+        List.of(),
+        List.of(),
+        List.of());
+  }
+
+  /**
+   * Returns the state after a restart, with the downtime added. If the file is not writable, it may
+   * be stale, so the downtime's cause is unknown.
+   */
+  DiagnosticState restarted(Instant now, boolean isWritable) {
+    return first(now)
+        .withReportedFailure(reportedFailure)
+        .withAnswered(answered)
+        .withSources(sources)
+        .withAbsences(absences)
+        .withLog(log)
+        .away(new AwayPeriod(isWritable ? cause() : Cause.UNKNOWN, aliveAt, now, failure));
+  }
+
+  private Cause cause() {
+    if (failure.isPresent()) {
+      return Cause.FAILED;
+    }
+    if (bootId.equals(BootId.OWN)) {
+      return hasEnded ? Cause.STOPPED : Cause.CRASHED;
+    }
+    return hasEnded ? Cause.SHUT_DOWN : Cause.POWER_LOST;
+  }
+
+  /** Adds an absence, or prolongs the last one. A row of failed starts is one absence. */
+  DiagnosticState away(AwayPeriod period) {
+    Deque<AwayPeriod> all = new ArrayDeque<>(absences);
+    AwayPeriod last = all.peekLast();
+    boolean continues =
+        last != null
+            && last.cause() == period.cause()
+            && (last.from().equals(period.from())
+                || (last.cause() == Cause.FAILED
+                    && last.until().plusSeconds(60).isAfter(period.from())));
+    Instant from = continues ? all.removeLast().from() : period.from();
+    all.add(new AwayPeriod(period.cause(), from, period.until(), period.detail()));
+    return withAbsences(
+        all.stream()
+            .skip(Math.max(0, all.size() - AgentMessage.SiteDiagnosed.MAX_ABSENCES))
+            .toList());
+  }
+
+  /** Whether another process still writes this state's file. */
+  boolean belongsToOther() {
+    return !hasEnded
+        && bootId.equals(BootId.OWN)
+        && pid != ProcessHandle.current().pid()
+        && ProcessHandle.of(pid).isPresent();
+  }
+
+  /** Returns the newest lines that fit. */
+  static List<UntrustedText> tail(List<UntrustedText> lines, int characters) {
+    int first = lines.size();
+    int left = characters;
+    while (first > 0
+        && lines.size() - first < AgentMessage.SiteDiagnosed.MAX_LINES
+        && lines.get(first - 1).text().length() <= left) {
+      first--;
+      left -= lines.get(first).text().length();
+    }
+    return List.copyOf(lines.subList(first, lines.size()));
+  }
+}

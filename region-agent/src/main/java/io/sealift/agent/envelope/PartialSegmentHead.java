@@ -1,0 +1,91 @@
+package io.sealift.agent.envelope;
+
+import io.sealift.security.cipher.AeadEngine;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The head of a partial segment file, which an interrupted attempt has left behind. Until a file
+ * gets its table, each entry holds a <em>note</em> that was sealed right after its block was
+ * written. So the blocks can be read after any interruption. They are then sealed again under a new
+ * salt, so no nonce is used twice.
+ *
+ * <pre>
+ * note = AES-GCM(u32 length of the frame ‖ tag of the frame ‖ u64 bytes received so far) ‖ tag
+ * </pre>
+ *
+ * <p>A damaged note is not an error: its block counts as missing. Used by one thread at a time.
+ */
+public final class PartialSegmentHead implements AutoCloseable {
+  static final int NOTE_LENGTH = SegmentFormat.ENTRY_HASH_OFFSET + Long.BYTES;
+
+  private final SegmentKey key;
+
+  /** The entries of a table, without hashes. */
+  private final byte[] table;
+
+  private long receivedBytes;
+
+  /**
+   * @param head the first {@link SegmentSealer#headLength} bytes of the file
+   */
+  public PartialSegmentHead(DataKey dataKey, SealContext context, int segment, byte[] head) {
+    byte[] salt =
+        Arrays.copyOfRange(head, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
+    this.key = new SegmentKey(dataKey, context, segment, salt, AeadEngine.best());
+    int blocks = context.geometry().blocksIn(segment);
+    // The attempt may have finished its file, and failed to store or report it.
+    Optional<byte[]> finished = key.openTable(head);
+    this.table = finished.orElseGet(() -> new byte[blocks * SegmentFormat.ENTRY_LENGTH]);
+    for (int block = 0; block < blocks && finished.isEmpty(); block++) {
+      readNote(head, block);
+    }
+  }
+
+  /** The position of a block's note in its file. */
+  public static int notePosition(int block) {
+    return SegmentFormat.TABLE_OFFSET + block * SegmentFormat.ENTRY_LENGTH;
+  }
+
+  private void readNote(byte[] head, int block) {
+    int end = notePosition(block) + NOTE_LENGTH;
+    byte[] tag = Arrays.copyOfRange(head, end, end + SegmentFormat.TAG_LENGTH);
+    byte[] note = new byte[NOTE_LENGTH];
+    if (key.forNote(block).open(head, notePosition(block), NOTE_LENGTH, tag, note, 0)) {
+      System.arraycopy(
+          note, 0, table, block * SegmentFormat.ENTRY_LENGTH, SegmentFormat.ENTRY_HASH_OFFSET);
+      receivedBytes =
+          Math.max(receivedBytes, ByteBuffer.wrap(note).getLong(SegmentFormat.ENTRY_HASH_OFFSET));
+    }
+  }
+
+  /**
+   * The bytes that had crossed the link for this segment. It is 0 for a finished file, which does
+   * not record it.
+   */
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+
+  /** The length of a block's frame, or 0 if the file lacks the block. */
+  public int frameLength(int block) {
+    return ByteBuffer.wrap(table).getInt(block * SegmentFormat.ENTRY_LENGTH);
+  }
+
+  /**
+   * Decrypts a frame, from the start of one array to the start of another. Returns false if the
+   * ciphertext fails authentication.
+   */
+  public boolean open(int block, byte[] ciphertext, byte[] frame) {
+    int from = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
+    byte[] tag = Arrays.copyOfRange(table, from, from + SegmentFormat.TAG_LENGTH);
+    return key.forBlock(block, frameLength(block))
+        .open(ciphertext, 0, frameLength(block), tag, frame, 0);
+  }
+
+  @Override
+  public void close() {
+    key.close();
+  }
+}

@@ -1,0 +1,63 @@
+package io.sealift.agent.intake;
+
+import io.sealift.protocol.message.AgentMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Whether an agent is busy or rests. After two minutes without work or trouble, it rests: it leaves
+ * its share group, and uses the link as little as it can, because some sites pay for each megabyte.
+ * Counts heartbeats, so no clock matters. Thread-safe.
+ */
+public final class IdleState {
+  /** The time between two calls of {@link #tick}. */
+  static final Duration TICK = Duration.ofSeconds(2);
+
+  /** The usual time without work or trouble before a rest. */
+  public static final Duration REST_AFTER = Duration.ofMinutes(2);
+
+  private final Map<String, Object> sent = new HashMap<>();
+  private final long busyTicks;
+  private long quietTicks;
+
+  public IdleState(Duration restAfter) {
+    busyTicks = restAfter.dividedBy(TICK);
+  }
+
+  public synchronized void wake() {
+    quietTicks = 0;
+    notifyAll();
+  }
+
+  public synchronized boolean isResting() {
+    return quietTicks >= busyTicks;
+  }
+
+  /**
+   * Returns whether a registration is due. One is due when the agent starts to rest, to announce
+   * that.
+   */
+  synchronized boolean tick() {
+    long rested = ++quietTicks - busyTicks;
+    if (rested > 0 && rested % AgentMessage.RESTING_REPEAT.dividedBy(TICK) == 0) {
+      sent.clear();
+    }
+    return rested < 0 || rested % AgentMessage.REST.dividedBy(TICK) == 0;
+  }
+
+  /** Whether to send a periodic report. A resting agent sends an unchanged one once an hour. */
+  synchronized boolean isDue(String kind, Object report) {
+    return !report.equals(sent.put(kind, report)) || !isResting();
+  }
+
+  /** Returns false if the agent still rests after the timeout. */
+  synchronized boolean awaitBusy(Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
+    while (isResting() && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+    }
+    return !isResting();
+  }
+}

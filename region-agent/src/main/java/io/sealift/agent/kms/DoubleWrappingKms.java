@@ -1,0 +1,136 @@
+package io.sealift.agent.kms;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.WrappedKey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * Encrypts each result of a key service once more, with an {@link ExternalMasterKey}. Blobs from
+ * the time before the outer key still open.
+ *
+ * <p>The inner blob of a data key is kept for a minute. It is no plain key, so a disabled key of
+ * the inner service stops at once. Safe for use by many threads.
+ */
+public final class DoubleWrappingKms implements Kms {
+  private static final Duration KEPT = Duration.ofMinutes(1);
+  private static final int MAX_BLOBS = 100_000;
+
+  private record CacheKey(String blob, EncryptionContext context) {}
+
+  /**
+   * A cached result of the external master key. Its lock makes concurrent threads share one call.
+   */
+  private final class CachedWrappedKey {
+    private String blob = "";
+    private Instant until = Instant.MIN;
+
+    synchronized void keep(String opened) {
+      blob = opened;
+      until = clock.instant().plus(KEPT);
+    }
+
+    synchronized String get(CacheKey name) throws KmsException {
+      // Bypass the cache in an outage, so that all keys fail together. Otherwise a copy would
+      // continue without its delta base.
+      if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
+        keep(opened(name.blob(), name.context().canonicalBytes()));
+      }
+      return blob;
+    }
+  }
+
+  private final Kms inner;
+  private final ExternalMasterKey outer;
+  private final InstantSource clock;
+  private final LoadingCache<CacheKey, CachedWrappedKey> blobs =
+      Caffeine.newBuilder()
+          .maximumSize(MAX_BLOBS)
+          .expireAfterAccess(KEPT)
+          .executor(Runnable::run)
+          .build(name -> new CachedWrappedKey());
+
+  /** Decorates {@code inner}. The clock must be monotonic. */
+  public DoubleWrappingKms(Kms inner, ExternalMasterKey outer, InstantSource clock) {
+    this.inner = inner;
+    this.outer = outer;
+    this.clock = clock;
+  }
+
+  @Override
+  public DataKeyPair generateDataKey(KeyReference key, AccountId caller, EncryptionContext context)
+      throws KmsException {
+    try (DataKeyPair pair = inner.generateDataKey(key, caller, context)) {
+      WrappedKey twice = wrappedAgain(pair.wrapped(), context);
+      return new DataKeyPair(pair.dataKey().copy().orElseThrow(), twice);
+    }
+  }
+
+  private WrappedKey wrappedAgain(WrappedKey once, EncryptionContext context) throws KmsException {
+    String blob = sealed(once.blob(), context.canonicalBytes());
+    blobs.get(new CacheKey(blob, context)).keep(once.blob());
+    return new WrappedKey(once.keyId(), once.keyVersion(), blob);
+  }
+
+  @Override
+  public DataKey unwrap(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    return inner.unwrap(
+        new WrappedKey(wrapped.keyId(), wrapped.keyVersion(), innerBlob(wrapped, context)),
+        context);
+  }
+
+  @Override
+  public void confirm(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    innerBlob(wrapped, context);
+  }
+
+  private String innerBlob(WrappedKey wrapped, EncryptionContext context) throws KmsException {
+    CacheKey name = new CacheKey(wrapped.blob(), context);
+    return blobs.get(name).get(name);
+  }
+
+  private String sealed(String blob, byte[] context) throws KmsException {
+    String text = outer.seal(Base64.getDecoder().decode(blob), context);
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** Removes the outer encryption. A blob that has none, or is malformed, is returned unchanged. */
+  private String opened(String blob, byte[] context) throws KmsException {
+    byte[] text;
+    try {
+      text = Base64.getDecoder().decode(blob);
+    } catch (IllegalArgumentException e) {
+      return blob;
+    }
+    return ExternalMasterKey.hasSealed(text)
+        ? Base64.getEncoder()
+            .encodeToString(outer.open(new String(text, StandardCharsets.US_ASCII), context))
+        : blob;
+  }
+
+  @Override
+  public boolean isUsable(KeyId keyId, int version) {
+    return inner.isUsable(keyId, version);
+  }
+
+  @Override
+  public KeyDescription change(TaskMessage.ChangeKey task) throws KmsException {
+    return inner.change(task);
+  }
+
+  @Override
+  public List<KeyDescription> list() throws KmsException {
+    return inner.list();
+  }
+}

@@ -1,0 +1,43 @@
+package io.sealift.agent.kms;
+
+import io.sealift.protocol.message.WrappedKey;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * A key outside Sealift, which encrypts wrapped keys once more. Sealift never creates, rotates or
+ * deletes it. Safe for use by many threads.
+ */
+public interface ExternalMasterKey {
+  /**
+   * Encrypts the bytes, bound to the context, and returns the ciphertext as one line of ASCII.
+   *
+   * @throws KmsException with {@code KEY_NOT_FOUND} if the key does not exist, or else {@code
+   *     KEY_SERVICE_UNAVAILABLE}
+   */
+  String seal(byte[] plain, byte[] context) throws KmsException;
+
+  /**
+   * Decrypts the result of {@link #seal}.
+   *
+   * @throws KmsException {@code KEY_NOT_FOUND} if the key, the text or the context does not match;
+   *     else an outage
+   */
+  byte[] open(String sealed, byte[] context) throws KmsException;
+
+  /** Whether the last call failed because of an outage. Makes no call. */
+  boolean isUnavailable();
+
+  /**
+   * Returns why the key does not open this text, in one line. May be called often: the answer can
+   * be a minute old. The text becomes a canary: while it does not open, the key reports an outage.
+   */
+  Optional<String> problem(String sealed, byte[] context);
+
+  /** Whether these bytes start like a result of {@link #seal}. */
+  static boolean hasSealed(byte[] bytes) {
+    byte[] start = WrappedKey.VAULT_START.getBytes(StandardCharsets.US_ASCII);
+    return Arrays.equals(start, Arrays.copyOf(bytes, start.length));
+  }
+}

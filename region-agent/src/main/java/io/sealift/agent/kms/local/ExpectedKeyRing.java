@@ -1,0 +1,166 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.model.KeyId;
+import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyRingFindings;
+import io.sealift.protocol.message.KeyRingFindings.MissingKey;
+import io.sealift.protocol.message.KeyRotation;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The key ring as the journal knows it, and the rules for a ring that differs from it.
+ *
+ * <p>The journal learns each change after the ring has it. So a ring that is read after these
+ * directives, and has less than they name, comes from a backup.
+ */
+record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
+  boolean accepts(KeyRing ring) {
+    return accepted.ringId().equals(Optional.of(ring.ringId()));
+  }
+
+  /** Returns the versions that the ring lacks and that were not given up. */
+  List<MissingKey> missing(KeyRing ring) {
+    List<MissingKey> missing = new ArrayList<>();
+    for (KeyKnown known : keys) {
+      List<Integer> versions =
+          ring.lacking(known.description()).stream()
+              .filter(version -> !known.lostVersions().contains(version))
+              .toList();
+      if (!versions.isEmpty()) {
+        missing.add(new MissingKey(known.description().keyId(), versions));
+      }
+    }
+    return missing;
+  }
+
+  KeyRingFindings findings(KeyRing ring) {
+    if (!accepts(ring)) {
+      return new KeyRingFindings(ring.ringId(), List.of(), List.of(), ownKeys(ring).toList());
+    }
+    Stream<KeyDescription> newer =
+        keys.stream()
+            .map(KeyKnown::description)
+            .flatMap(
+                known ->
+                    ring
+                        .find(known.keyId())
+                        .map(entry -> entry.key().describe(ring.region()))
+                        .filter(
+                            own ->
+                                own.revision() > known.revision()
+                                    || own.version() > known.version())
+                        .stream());
+    // The journal shows a destroyed key with all versions lost.
+    List<KeyId> destroyed =
+        Stream.concat(
+                keys.stream()
+                    .filter(known -> known.lostVersions().size() < known.description().version())
+                    .map(known -> known.description().keyId()),
+                accepted.needed().stream())
+            .distinct()
+            .filter(id -> ring.find(id).isEmpty() && ring.destroyed().contains(id))
+            .toList();
+    Stream<KeyDescription> found =
+        accepted.needed().stream()
+            .filter(id -> keys.stream().noneMatch(known -> known.description().keyId().equals(id)))
+            .flatMap(id -> ring.find(id).stream())
+            .map(entry -> entry.key().describe(ring.region()));
+    return new KeyRingFindings(
+        ring.ringId(),
+        missing(ring),
+        destroyed,
+        Stream.concat(ownKeys(ring), Stream.concat(found, newer)).toList());
+  }
+
+  private static Stream<KeyDescription> ownKeys(KeyRing ring) {
+    return ring.keys().stream()
+        .map(KeyRing.Entry::key)
+        .filter(key -> key.owner().isEmpty())
+        .map(key -> key.describe(ring.region()));
+  }
+
+  /** Returns the ring, updated with the key states that are newer in the journal. */
+  KeyRing withStates(KeyRing ring) {
+    KeyRing changed = ring;
+    for (KeyKnown known : keys) {
+      KeyDescription theirs = known.description();
+      Optional<KeyRing.Entry> entry = ring.find(theirs.keyId());
+      if (entry.isPresent() && isBehind(entry.get().key(), theirs)) {
+        LocalKey key = entry.get().key();
+        changed =
+            changed.with(
+                new KeyRing.Entry(
+                    key.following(theirs.reconciledWith(key.describe(ring.region()))),
+                    entry.get().material()));
+      }
+    }
+    return changed;
+  }
+
+  private static boolean isBehind(LocalKey key, KeyDescription known) {
+    return key.revision() < known.revision()
+        || (key.revision() == known.revision() && !agrees(key, known));
+  }
+
+  private static boolean agrees(LocalKey key, KeyDescription known) {
+    return key.revision() == known.revision()
+        && key.state() == known.state()
+        && key.deletionAt().equals(known.deletionAt());
+  }
+
+  /**
+   * Returns the ring without the keys that are past their waiting period. The journal must show the
+   * same deletion, because a ring from a backup may hold one that was cancelled.
+   *
+   * @param certain a lower bound of the current time
+   */
+  KeyRing withoutExpired(KeyRing ring, Instant certain) {
+    KeyRing changed = ring;
+    for (KeyKnown known : accepted.mayDestroy() ? keys : List.<KeyKnown>of()) {
+      KeyId id = known.description().keyId();
+      if (ring.find(id)
+          .map(KeyRing.Entry::key)
+          .filter(key -> key.isExpired(certain) && agrees(key, known.description()))
+          .isPresent()) {
+        changed = changed.destroying(id);
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * Returns the ring with a new version for each key that has lost its newest version for good. The
+   * numbers of lost versions stay empty.
+   */
+  KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {
+    KeyRing changed = ring;
+    for (KeyKnown known : keys) {
+      KeyDescription theirs = known.description();
+      Optional<KeyRing.Entry> entry = ring.find(theirs.keyId());
+      int wanted = Math.min(theirs.version() + 1, KeyRotation.MAX_VERSIONS);
+      if (known.lostVersions().contains(theirs.version())
+          && entry.isPresent()
+          && entry.get().key().version() < wanted) {
+        LocalKey key = entry.get().key();
+        List<Instant> times =
+            new ArrayList<>(theirs.versionTimes().subList(key.version(), theirs.version()));
+        List<byte[]> material = new ArrayList<>(entry.get().material());
+        material.addAll(Collections.nCopies(times.size(), new byte[0]));
+        if (wanted > theirs.version()) {
+          times.add(now);
+          material.add(newMaterial.get());
+        }
+        changed = changed.with(new KeyRing.Entry(key.withVersionsAt(times, now), material));
+      }
+    }
+    return changed;
+  }
+}

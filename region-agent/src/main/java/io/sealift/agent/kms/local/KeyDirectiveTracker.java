@@ -1,0 +1,143 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyRingId;
+import io.sealift.model.RegionId;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
+import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the directives about one region's key ring and keys. Safe for use by many threads. */
+public final class KeyDirectiveTracker {
+  private final RegionId region;
+  private final Map<KeyId, KeyKnown> keys = new HashMap<>();
+  private final Map<String, String> newer = new HashMap<>();
+  private KeyRingAccepted ring;
+  private Optional<KeyRingId> assumed = Optional.empty();
+  private @Nullable ExpectedKeyRing expected;
+  private boolean isHeldBack;
+
+  /** Starts without a directive: the region has no accepted key ring yet. */
+  public KeyDirectiveTracker(RegionId region) {
+    this.region = region;
+    this.ring = KeyRingAccepted.none(region);
+  }
+
+  /** Applies a directive about the key ring, unless it is for another region. */
+  public synchronized void apply(KeyRingAccepted accepted) {
+    if (accepted.region().equals(region)) {
+      ring = accepted;
+      newer.remove(accepted.key());
+      expected = null;
+      notifyAll();
+    }
+  }
+
+  /** Applies a directive about a key, unless it is for another region. */
+  public synchronized void apply(KeyKnown key) {
+    newer.remove(key.key());
+    if (key.description().region().equals(region)) {
+      keys.put(key.description().keyId(), key);
+      expected = null;
+    }
+  }
+
+  /**
+   * Sets the key ring that the region had before the agent's restart. Until a directive names a
+   * ring, this one wraps and unwraps, but no key is rotated or destroyed.
+   */
+  public synchronized void assume(Optional<KeyRingId> saved) {
+    assumed = saved;
+    expected = null;
+  }
+
+  /** While true, directives do not replace the assumed ring, so a clone changes no key. */
+  public synchronized void holdBack(boolean value) {
+    isHeldBack = value;
+    expected = null;
+  }
+
+  /** Must be called when the directive about a key is removed. */
+  public synchronized void forget(KeyId keyId) {
+    keys.remove(keyId);
+    newer.remove(KeyKnown.KIND + keyId);
+    expected = null;
+  }
+
+  /**
+   * Records that a directive about a key or the key ring needs a newer release. Ignores other
+   * directives.
+   */
+  public synchronized void markNeedsUpgrade(String recordKey, NewerReleaseException why) {
+    if (recordKey.startsWith(KeyKnown.KIND) || recordKey.equals(ring.key())) {
+      newer.put(
+          recordKey,
+          "for the directive %s, region %s %s".formatted(recordKey, region, why.getMessage()));
+    }
+  }
+
+  /** Names the release that the directive about the ring needs, if it is a newer one. */
+  public synchronized Optional<String> ringNeedsUpgrade() {
+    return Optional.ofNullable(newer.get(ring.key()));
+  }
+
+  synchronized Optional<String> needsUpgrade(KeyId keyId) {
+    return Optional.ofNullable(newer.get(KeyKnown.KIND + keyId));
+  }
+
+  /**
+   * Returns the reason if a directive about this ring, or one of its keys, needs a newer release.
+   */
+  synchronized Optional<String> needsUpgrade(KeyRing own) {
+    return newer.isEmpty()
+        ? Optional.empty()
+        : ringNeedsUpgrade()
+            .or(
+                () ->
+                    own.keys().stream()
+                        .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
+                        .findFirst());
+  }
+
+  /** Returns the newest directive about the region's ring. */
+  public synchronized KeyRingAccepted ring() {
+    return ring;
+  }
+
+  /** Waits for the next directive, unless the region has a ring. At most for {@code timeout}. */
+  public synchronized void awaitRing(Duration timeout) throws InterruptedException {
+    TimeUnit.NANOSECONDS.timedWait(this, ring.ringId().isEmpty() ? timeout.toNanos() : 0);
+  }
+
+  RegionId region() {
+    return region;
+  }
+
+  synchronized ExpectedKeyRing expected() {
+    boolean isUndecided = isHeldBack || (ring.ringId().isEmpty() && ring.givenUpAt().isEmpty());
+    if (expected == null && assumed.isPresent() && isUndecided) {
+      expected =
+          new ExpectedKeyRing(
+              new KeyRingAccepted(
+                  region, assumed, Optional.empty(), false, false, false, List.of(), false),
+              List.of());
+    } else if (expected == null) {
+      expected =
+          new ExpectedKeyRing(
+              ring,
+              keys.values().stream()
+                  .filter(key -> key.givenUpAt().equals(ring.givenUpAt()))
+                  .sorted(Comparator.comparing(key -> key.description().keyId()))
+                  .toList());
+    }
+    return expected;
+  }
+}

@@ -1,0 +1,182 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.cipher.RandomPassword;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The passwords of a key ring without an outer key, one per line. Each of them can open the ring,
+ * and the first one seals it.
+ *
+ * <p>The file is read again when it changes. A credential or command is read once. Its passwords
+ * come before those of the file, which is then optional. Safe for use by many threads.
+ */
+final class KeyRingPasswords {
+  private static final int MAX_BYTES = 1024;
+
+  private final KeySettings settings;
+  private final Path file;
+  private List<String> supplied = List.of();
+  private List<String> ofFile = List.of();
+  private String stamp = "";
+
+  KeyRingPasswords(KeySettings settings) {
+    this.settings = settings;
+    this.file = settings.passwordFile();
+  }
+
+  /** Whether the file has the password that seals the ring. */
+  boolean areInFile() {
+    return !areSupplied() && settings.vault().isEmpty();
+  }
+
+  private boolean areSupplied() {
+    return settings.credential().isPresent() || settings.command().isPresent();
+  }
+
+  /** Returns at least one password. */
+  synchronized List<String> all() throws IOException {
+    return areSupplied() && !Files.exists(file)
+        ? supplied()
+        : Stream.concat(supplied().stream(), ofFile().stream()).toList();
+  }
+
+  /**
+   * Like {@link #all}, but lenient, for a backup or restore: the file may be missing, damaged or
+   * open to others.
+   */
+  synchronized List<String> found() throws IOException {
+    List<String> found = new ArrayList<>(supplied());
+    if (Files.exists(file)) {
+      found.addAll(lines(Files.readAllBytes(file)));
+    }
+    return found;
+  }
+
+  private List<String> supplied() throws IOException {
+    if (supplied.isEmpty() && settings.command().isPresent()) {
+      String name = "keys.password.command";
+      supplied =
+          checked(
+              "the output of " + name,
+              PasswordCommand.output(name, "/bin/sh", "-c", settings.command().get()));
+    } else if (supplied.isEmpty() && settings.credential().isPresent()) {
+      String name = settings.credential().get();
+      supplied =
+          checked(
+              "the credential " + name,
+              PasswordCommand.credential(
+                  name, Optional.ofNullable(System.getenv("CREDENTIALS_DIRECTORY"))));
+    }
+    return supplied;
+  }
+
+  private List<String> ofFile() throws IOException {
+    if (!Files.exists(file)) {
+      throw new IOException(missing());
+    }
+    String newest = KeyRingDirectory.stamp(file);
+    if (!newest.equals(stamp)) {
+      if (Directories.isOpenToOthers(file)) {
+        throw new IOException(fileName() + " can be read by other users; set its mode to 0600");
+      }
+      try (InputStream input = Files.newInputStream(file)) {
+        ofFile = checked(fileName(), input.readNBytes(MAX_BYTES + 1));
+      } catch (AccessDeniedException e) {
+        throw new IOException(fileName() + " must belong to the agent's user", e);
+      }
+      stamp = newest;
+    }
+    return ofFile;
+  }
+
+  String missing() {
+    return fileName()
+        + " is missing"
+        + (isBesideRing()
+            ? ""
+            : "; copy it from another agent of the region with mode 0600, or restore it from a"
+                + " backup");
+  }
+
+  private String fileName() {
+    return isBesideRing() ? "the file 'password' next to it" : "its password file " + file;
+  }
+
+  private boolean isBesideRing() {
+    return file.equals(KeySettings.in(settings.directory()).passwordFile());
+  }
+
+  private static List<String> checked(String source, byte[] text) throws IOException {
+    if (text.length > MAX_BYTES) {
+      throw new IOException(source + " has more than 1024 bytes");
+    }
+    List<String> passwords = lines(text);
+    if (passwords.isEmpty()) {
+      throw new IOException(source + " is empty");
+    }
+    if (passwords.stream().anyMatch(line -> line.indexOf(0xFFFD) >= 0)) {
+      throw new IOException(source + " is no text");
+    }
+    return passwords;
+  }
+
+  /**
+   * Creates the file for a new ring, if it is needed and missing. Returns the password that was
+   * drawn for it. The file has another one if another agent was faster.
+   */
+  Optional<RandomPassword> create(SecureRandom random) throws IOException {
+    if (!areInFile() || Files.exists(file)) {
+      return Optional.empty();
+    }
+    RandomPassword password = RandomPassword.generate(random);
+    createDirectory();
+    AtomicFile.createPrivate(file, password.text() + "\n");
+    return Optional.of(password);
+  }
+
+  void write(List<String> passwords) throws IOException {
+    createDirectory();
+    AtomicFile.writePrivate(file, text(passwords));
+  }
+
+  private void createDirectory() throws IOException {
+    Directories.create(
+        file.toAbsolutePath().resolveSibling(""),
+        PosixFilePermissions.asFileAttribute(Directories.OWNER_ONLY));
+  }
+
+  /**
+   * Deletes the password file next to a ring that Vault now protects. A file elsewhere may serve
+   * another ring.
+   */
+  void retire() throws IOException {
+    if (settings.vault().isPresent() && isBesideRing()) {
+      Files.deleteIfExists(file);
+    }
+  }
+
+  static List<String> lines(byte[] text) {
+    return new String(text, StandardCharsets.UTF_8)
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty())
+        .toList();
+  }
+
+  static byte[] text(List<String> lines) {
+    return (String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8);
+  }
+}

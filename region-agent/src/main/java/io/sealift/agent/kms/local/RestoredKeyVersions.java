@@ -1,0 +1,52 @@
+package io.sealift.agent.kms.local;
+
+import io.sealift.agent.kms.KmsException;
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The file {@code restored.json} beside a key ring that came from a backup. Its key versions were
+ * on the old machine and passed through the administrator's, so new data gets new versions. The
+ * restore cannot add them, because only a running agent knows which numbers are free.
+ *
+ * @param versions the newest restored version of each key, by the key's id
+ */
+record RestoredKeyVersions(Map<String, Integer> versions) {
+  private static final String NAME = "restored.json";
+
+  RestoredKeyVersions {
+    versions = Map.copyOf(versions);
+  }
+
+  static void note(KeyRingStorage files, KeyRing ring) throws IOException, KmsException {
+    Map<String, Integer> versions =
+        ring.keys().stream()
+            .map(KeyRing.Entry::key)
+            .collect(Collectors.toMap(key -> key.keyId().value(), LocalKey::version));
+    files.write(NAME, files.read(NAME), StrictJson.bytes(new RestoredKeyVersions(versions)));
+  }
+
+  /**
+   * Reads the file. A damaged one is ignored, because it must not keep the site from using its
+   * keys.
+   */
+  static RestoredKeyVersions read(KeyRingStorage files) throws KmsException {
+    try {
+      Optional<SharedFiles.Content> file = files.recent(NAME);
+      return file.isEmpty()
+          ? new RestoredKeyVersions(Map.of())
+          : PeerJson.read(file.get().bytes(), RestoredKeyVersions.class);
+    } catch (IOException e) {
+      return new RestoredKeyVersions(Map.of());
+    }
+  }
+
+  boolean needsNewVersion(LocalKey key) {
+    return key.canRotate() && key.version() <= versions.getOrDefault(key.keyId().value(), 0);
+  }
+}

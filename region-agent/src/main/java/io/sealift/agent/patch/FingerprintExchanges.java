@@ -1,0 +1,173 @@
+package io.sealift.agent.patch;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.transfer.FingerprintReply;
+import io.sealift.agent.transfer.PatchPendingException;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.blocks.patch.FingerprintTable;
+import io.sealift.blocks.patch.PageHasher;
+import io.sealift.blocks.patch.ReuseGranularity;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.message.MessageFormatException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link FingerprintExchange}s of older versions that only the sites have. A site may lie about
+ * its version, so its fingerprints serve only its own patch. Safe for use by many threads.
+ */
+final class FingerprintExchanges implements AutoCloseable {
+  /**
+   * The most exchanges that are kept: more than the usual number of sites. Starting one needs a
+   * ticket.
+   */
+  private static final int MAX = 64;
+
+  /** How long an unused exchange is kept, for example while the site's link is down. */
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  /**
+   * An exchange's table holds fingerprints for at most this many times the newer version's data.
+   */
+  private static final int TABLE_FACTOR = 16;
+
+  /** One fingerprint exchange. Until it is complete, only its region's current request uses it. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Entry(FingerprintExchange survey, byte[] secret, AtomicBoolean isComplete) {}
+
+  private final TransferCache spare;
+
+  /**
+   * The regions with a reply under way. Further replies are refused, because waiting would hold the
+   * ports' threads.
+   */
+  private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
+
+  private final Cache<PatchService.VersionPair, Entry> entries =
+      Caffeine.newBuilder()
+          .maximumSize(MAX)
+          .expireAfterAccess(KEPT)
+          .executor(Runnable::run)
+          .<PatchService.VersionPair, Entry>removalListener(
+              (pair, entry, cause) -> Objects.requireNonNull(entry).survey().close())
+          .build();
+
+  FingerprintExchanges(TransferCache spare) {
+    this.spare = spare;
+  }
+
+  /** Takes a site's reply. Returns the next question, or empty if the exchange is complete. */
+  Optional<byte[]> accept(
+      RegionId site,
+      PatchService.VersionPair pair,
+      ReuseGranularity reuse,
+      FingerprintReply reply,
+      CommittedSnapshots snapshots)
+      throws FailureException, MessageFormatException {
+    if (!busy.add(site)) {
+      throw new PatchPendingException(
+          PatchPendingException.MAKING, "another reply of the region is under way");
+    }
+    try {
+      return accept(pair, reuse, reply, snapshots);
+    } finally {
+      busy.remove(site);
+    }
+  }
+
+  private Optional<byte[]> accept(
+      PatchService.VersionPair pair,
+      ReuseGranularity reuse,
+      FingerprintReply reply,
+      CommittedSnapshots snapshots)
+      throws FailureException, MessageFormatException {
+    OpenedSnapshot opened = snapshots.openCached(pair.newer());
+    try (StoredDisk newer = snapshots.disk(opened)) {
+      @Nullable Entry entry = entries.getIfPresent(pair);
+      if (entry == null) {
+        Path directory = directory(opened.hashes());
+        FingerprintExchange fresh =
+            new FingerprintExchange(
+                opened.hashes(),
+                PageHasher.of(reply.secret()),
+                reuse,
+                directory,
+                FingerprintReply.MAX_ANSWER_BYTES);
+        entry = new Entry(fresh, reply.secret(), new AtomicBoolean());
+        entries.put(pair, entry);
+      }
+      FingerprintExchange survey = entry.survey();
+      if (survey.nextRequest().filter(reply::answers).isPresent()) {
+        survey.accept(reply.answer(), newer::hashes);
+      }
+      Optional<byte[]> next = survey.nextRequest();
+      entry.isComplete().set(next.isEmpty());
+      return next;
+    }
+  }
+
+  private Path directory(DiskHashes newer) throws FailureException {
+    try {
+      if (!spare.makeRoom(FingerprintTable.bytesFor(TABLE_FACTOR * newer.dataBytes()))) {
+        throw new IOException("the disk is too full");
+      }
+      return spare.directory();
+    } catch (IOException e) {
+      throw PatchInputs.notStored(e);
+    }
+  }
+
+  /** Returns the inputs of a patch from a complete fingerprint exchange. */
+  PatchInputs order(PatchService.VersionPair pair, CommittedSnapshots snapshots)
+      throws FailureException {
+    @Nullable Entry entry = entries.getIfPresent(pair);
+    if (entry == null || !entry.isComplete().get()) {
+      throw new PatchPendingException(
+          PatchPendingException.NEEDS_SURVEY, "the patch needs the prints of the older version");
+    }
+    if (entry.survey().table().isEmpty()) {
+      throw new FailureException(FailureCode.UNSUPPORTED, "the site cannot read its older version");
+    }
+    return new PatchInputs(
+        snapshots,
+        pair.newer(),
+        pair.older(),
+        entry.secret(),
+        Optional.empty(),
+        Optional.of(entry.survey()));
+  }
+
+  /** Keeps an exchange from expiring while its patch is being made. */
+  void touch(PatchService.VersionPair pair) {
+    var unused = entries.getIfPresent(pair);
+  }
+
+  void remove(PatchService.VersionPair pair) {
+    entries.invalidate(pair);
+  }
+
+  /** Deletes the tables of expired exchanges. */
+  void dropExpired() {
+    entries.cleanUp();
+  }
+
+  @Override
+  public void close() {
+    entries.invalidateAll();
+  }
+}

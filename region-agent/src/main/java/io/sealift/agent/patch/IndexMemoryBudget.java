@@ -1,0 +1,59 @@
+package io.sealift.agent.patch;
+
+import io.sealift.blocks.patch.DeltaBaseIndex;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The memory for the indexes of older versions. A patch waits for its share, because a smaller
+ * index would make it larger. Safe for use by many threads.
+ */
+final class IndexMemoryBudget {
+  /** Each patch also needs buffers and threads, so only this many are made at once. */
+  private static final int MAX_PATCHES = 4;
+
+  private static final int KIB = 1024;
+
+  private final int totalKib;
+  private final Semaphore free;
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  IndexMemoryBudget(long bytes) {
+    this.totalKib = (int) Math.min(Integer.MAX_VALUE, bytes / KIB);
+    this.free = new Semaphore(totalKib);
+  }
+
+  /** The size of the largest index, in bytes. It leaves room for that of a small disk. */
+  long maxBytes() {
+    return (long) (totalKib - totalKib / MAX_PATCHES) * KIB;
+  }
+
+  /**
+   * Waits for the memory to index this much data. Returns an idempotent action that frees the
+   * memory.
+   */
+  Runnable take(long dataBytes, StopSignal stop) throws FailureException {
+    int kib =
+        (int)
+            Math.max(
+                totalKib / MAX_PATCHES,
+                Math.min(maxBytes(), DeltaBaseIndex.bytesFor(dataBytes)) / KIB);
+    waiting.incrementAndGet();
+    try {
+      InterruptibleWaits.await(millis -> free.tryAcquire(kib, millis, TimeUnit.MILLISECONDS), stop);
+    } finally {
+      waiting.decrementAndGet();
+    }
+    AtomicInteger taken = new AtomicInteger(kib);
+    return () -> free.release(taken.getAndSet(0));
+  }
+
+  /** Whether a patch waits for memory. */
+  boolean isWanted() {
+    return waiting.get() > 0;
+  }
+}

@@ -1,0 +1,111 @@
+package io.sealift.agent.patch;
+
+import io.sealift.agent.envelope.PatchHead;
+import io.sealift.agent.envelope.PatchKey;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.OpenedSnapshot;
+import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.TransferCache;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.patch.DeltaBase;
+import io.sealift.blocks.patch.DeltaBaseIndex;
+import io.sealift.blocks.patch.FingerprintExchange;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.PatchEncoder;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotGeometry;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The two versions of a patch, as its maker reads them. Safe for use by many threads.
+ *
+ * @param snapshots record the uses of keys for the job that has asked first
+ * @param older the older version's name in the patch's files
+ * @param secret of the older version, for the patch's keys
+ * @param held this region's copy of the older version
+ * @param surveyed without such a copy, a site's complete fingerprint exchange, with its page table.
+ *     Its owner closes it
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record PatchInputs(
+    CommittedSnapshots snapshots,
+    SnapshotId newer,
+    String older,
+    byte[] secret,
+    Optional<SnapshotId> held,
+    Optional<FingerprintExchange> surveyed) {
+  /** Opens the older version's bytes, if this region has them. */
+  DeltaBase openOlder(SnapshotGeometry geometry) throws FailureException {
+    return new DeltaBases(snapshots).open(held, geometry);
+  }
+
+  /** Makes the file for one segment that holds data. */
+  void make(
+      int segment, DeltaBaseIndex pages, TransferCache spare, PatchBufferPool pool, StopSignal stop)
+      throws FailureException {
+    OpenedSnapshot opened = snapshots.openCached(newer);
+    try (StoredDisk disk = snapshots.disk(opened);
+        DeltaBase bytes = openOlder(disk.geometry())) {
+      BlockHashes hashes = disk.hashes(segment);
+      BitSet unchanged =
+          surveyed.isPresent()
+              ? surveyed.get().unchangedIn(segment)
+              : bytes.candidates(hashes).toBitSet();
+      BlockSet changed = hashes.blocks().without(unchanged);
+      int headLength = PatchHead.length(disk.geometry(), segment);
+      PatchKey.KeyMaterial keys =
+          new PatchKey.KeyMaterial(opened.dataKey(), opened.manifest().context(), secret);
+      List<PatchHead.WindowLocation> units = new ArrayList<>();
+      try (PatchWriter file =
+          new PatchWriter(
+              spare,
+              spare.patch(newer, segment, older),
+              keys,
+              segment,
+              headLength + changed.bytes())) {
+        new PatchEncoder(disk, Optional.of(pages), bytes, stop)
+            .make(
+                changed,
+                pool.lenderFor(stop),
+                unit -> append(file, new PatchHead(hashes, units).fileLength(), unit, units));
+        // A deleted version still opens while its manifest is cached, but none of its blocks does.
+        if (held.isPresent() && !(bytes.isPresent() && snapshots.exists(held.get()))) {
+          throw new FailureException(
+              FailureCode.UNSUPPORTED, "the older version can no longer be read");
+        }
+        file.complete(new PatchHead(hashes, units));
+      } catch (IOException e) {
+        throw notStored(e);
+      }
+    }
+  }
+
+  private static void append(
+      PatchWriter file, long offset, PatchWindow unit, List<PatchHead.WindowLocation> units)
+      throws FailureException {
+    PatchHead.WindowLocation place =
+        PatchHead.WindowLocation.at(offset, unit.blocks(), unit.bytes().length);
+    units.add(place);
+    try {
+      file.write(place, unit);
+    } catch (IOException e) {
+      throw notStored(e);
+    }
+  }
+
+  static FailureException notStored(IOException cause) {
+    return new FailureException(
+        FailureCode.UNSUPPORTED, "cannot store a patch: " + StoreException.reason(cause), cause);
+  }
+}

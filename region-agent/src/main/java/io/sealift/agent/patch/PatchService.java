@@ -1,0 +1,197 @@
+package io.sealift.agent.patch;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.DeltaBases;
+import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.store.TransferCache;
+import io.sealift.agent.transfer.FingerprintReply;
+import io.sealift.agent.transfer.PatchPendingException;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.patch.PatchBufferPool;
+import io.sealift.blocks.patch.ReuseGranularity;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.runtime.telemetry.MetricNames;
+import io.sealift.security.ticket.TransferTicket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The patches of this agent. The first request for a pair of versions starts a {@link PatchJob},
+ * and all later ones get its files. Only a ticket names a pair, so a site cannot order any patch it
+ * likes. Safe for use by many threads.
+ */
+public final class PatchService implements AutoCloseable {
+  /** The name of a patch. {@code older} is as in {@link TransferCache#patch}. */
+  record VersionPair(SnapshotId newer, String older) {}
+
+  private final CommittedSnapshots snapshots;
+  private final PatchJob.Dependencies tools;
+  private final FingerprintExchanges surveys;
+  private final Map<VersionPair, PatchJob> jobs = new ConcurrentHashMap<>();
+
+  /**
+   * @param indexBytes the memory for the indexes of older versions
+   */
+  public PatchService(
+      CommittedSnapshots snapshots,
+      TransferCache spare,
+      PatchBufferPool pool,
+      long indexBytes,
+      MeterRegistry meters) {
+    this.snapshots = snapshots;
+    this.tools =
+        new PatchJob.Dependencies(
+            spare,
+            pool,
+            new IndexMemoryBudget(indexBytes),
+            meters.counter(MetricNames.PATCH_SEGMENTS));
+    this.surveys = new FingerprintExchanges(spare);
+  }
+
+  /**
+   * Returns the file of a segment's patch, as soon as it exists. It may be deleted at any time.
+   *
+   * @throws PatchPendingException if the site must complete a fingerprint exchange first
+   * @throws FailureException also if a version is deleted, or its key is disabled
+   */
+  public CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
+      throws FailureException {
+    CommittedSnapshots audited = audited(ticket);
+    VersionPair pair = pair(ticket, kind);
+    // Both keys are used before the file is looked for, so a disabled one also closes a patch that
+    // exists.
+    DiskHashes newer = audited.hashes(pair.newer());
+    boolean isShared = kind == PatchKind.SHARED;
+    List<BlockSet> changed =
+        isShared ? newer.changedSince(audited.hashes(held(ticket))) : newer.dataBlocks();
+    // Refuse the segments that a job does not make. Otherwise each request for one would make the
+    // source index the version again.
+    if (changed.stream().noneMatch(blocks -> blocks.segment() == segment)) {
+      throw new FailureException(FailureCode.UNSUPPORTED, "the segment holds no changed data");
+    }
+    Path file = tools.spare().patch(pair.newer(), segment, pair.older());
+    // Touch the file for the cache's LRU eviction. This fails on a read-only disk.
+    if (file.toFile().setLastModified(System.currentTimeMillis()) || Files.exists(file)) {
+      return CompletableFuture.completedFuture(file);
+    }
+    return make(
+            pair, isShared ? sharedOrder(ticket, audited) : surveys.order(pair, audited), segment)
+        .thenApply(made -> file);
+  }
+
+  private static PatchInputs sharedOrder(TransferTicket.Pull ticket, CommittedSnapshots audited)
+      throws FailureException {
+    SnapshotId held = held(ticket);
+    byte[] secret = new DeltaBases(audited).secret(held, PatchKind.SHARED);
+    return new PatchInputs(
+        audited, ticket.snapshotId(), held.value(), secret, Optional.of(held), Optional.empty());
+  }
+
+  private synchronized CompletableFuture<Void> make(
+      VersionPair pair, PatchInputs order, int segment) {
+    Optional<CompletableFuture<Void>> joined =
+        Optional.ofNullable(jobs.get(pair)).flatMap(job -> job.queue().want(segment));
+    if (joined.isPresent()) {
+      return joined.get();
+    }
+    PatchJob job = new PatchJob(order, tools);
+    CompletableFuture<Void> made = job.queue().want(segment).orElseThrow();
+    jobs.put(pair, job);
+    PatchJob.start("patch-" + pair.newer(), job::run, () -> ended(pair, job));
+    return made;
+  }
+
+  private synchronized void ended(VersionPair pair, PatchJob job) {
+    if (jobs.remove(pair, job) && job.queue().isComplete()) {
+      surveys.remove(pair);
+    }
+    // After an error of the JVM, sites may still wait.
+    job.queue().fail(new FailureException(FailureCode.INTERNAL, "the patch was not finished"));
+  }
+
+  /**
+   * Processes a site's reply in a fingerprint exchange. Returns the next question, or empty if the
+   * exchange is complete.
+   *
+   * @throws PatchPendingException if another reply of the region is being processed
+   * @throws FailureException with {@code UNSUPPORTED} if the ticket names no older version, or the
+   *     disk is too full
+   * @throws MessageFormatException if the reply is malformed
+   */
+  public Optional<byte[]> exchangeFingerprints(TransferTicket.Pull ticket, FingerprintReply reply)
+      throws FailureException, MessageFormatException {
+    VersionPair pair = pair(ticket, PatchKind.SURVEYED);
+    ReuseGranularity reuse =
+        older(ticket).atSource().isPresent()
+            ? ReuseGranularity.ANY_BYTES
+            : ReuseGranularity.WHOLE_PAGES;
+    return surveys.accept(ticket.target(), pair, reuse, reply, audited(ticket));
+  }
+
+  private CommittedSnapshots audited(TransferTicket.Pull ticket) {
+    return snapshots.on(KeyAuditContext.of("patch", Optional.of(ticket.jobId())));
+  }
+
+  private static VersionPair pair(TransferTicket.Pull ticket, PatchKind kind)
+      throws FailureException {
+    if (kind == PatchKind.SHARED) {
+      return new VersionPair(ticket.snapshotId(), held(ticket).value());
+    }
+    // Cache each kind of reuse separately: a site refuses a patch that reuses more than allowed.
+    String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
+    return new VersionPair(
+        ticket.snapshotId(),
+        String.join("_", reuse, ticket.target().value(), older(ticket).atTarget().value()));
+  }
+
+  private static TransferTicket.PatchBase older(TransferTicket.Pull ticket)
+      throws FailureException {
+    return ticket
+        .older()
+        .orElseThrow(
+            () ->
+                new FailureException(FailureCode.UNSUPPORTED, "the ticket names no older version"));
+  }
+
+  private static SnapshotId held(TransferTicket.Pull ticket) throws FailureException {
+    return older(ticket)
+        .atSource()
+        .orElseThrow(
+            () ->
+                new FailureException(
+                    FailureCode.UNSUPPORTED, "the ticket names no older version here"));
+  }
+
+  /** Call it once a second. Gives up the patches that have hung for this time. */
+  public void watch(Duration limit) {
+    jobs.forEach(
+        (pair, job) -> {
+          job.watch(limit);
+          surveys.touch(pair);
+        });
+    surveys.dropExpired();
+  }
+
+  /** Stops the jobs at their next block. Their finished files stay. */
+  @Override
+  public void close() {
+    jobs.values()
+        .forEach(
+            job ->
+                job.queue()
+                    .fail(new FailureException(FailureCode.AGENT_STOPPING, "the agent stops")));
+    surveys.close();
+  }
+}

@@ -1,0 +1,89 @@
+package io.sealift.agent.patch;
+
+import io.sealift.agent.envelope.PatchHead;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.model.FailureException;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The patch of a segment that a hub receives, and keeps for its sites under its own key. So the hub
+ * need not compute the difference again. It keeps the patch only if each window has matched its
+ * hashes. Otherwise, it makes its own when a site asks. Safe for use by many threads.
+ */
+public final class RelayedPatch implements AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(RelayedPatch.class);
+
+  /** Starts the file for a patch with this head. */
+  @FunctionalInterface
+  public interface WriterFactory {
+    PatchWriter open(PatchHead head) throws IOException, FailureException;
+  }
+
+  private record Draft(PatchHead head, PatchWriter file) {}
+
+  private final Optional<WriterFactory> opener;
+  private Optional<Draft> draft = Optional.empty();
+
+  /**
+   * @param opener empty for a region without sites, which keeps nothing
+   */
+  public RelayedPatch(Optional<WriterFactory> opener) {
+    this.opener = opener;
+  }
+
+  /** Starts to keep the patch with this head. Allowed once. */
+  public synchronized void begin(PatchHead head) {
+    try {
+      if (opener.isPresent()) {
+        draft = Optional.of(new Draft(head, opener.get().open(head)));
+      }
+    } catch (IOException | FailureException e) {
+      log(e);
+    }
+  }
+
+  /** Adds a patch window after its blocks have matched their hashes. */
+  public synchronized void add(PatchHead.WindowLocation place, PatchWindow unit) {
+    try {
+      if (draft.isPresent() && draft.get().head().has(place)) {
+        draft.get().file().write(place, unit);
+      }
+    } catch (IOException e) {
+      log(e);
+      close();
+    }
+  }
+
+  /** Makes the patch available to sites, if it has all its windows. */
+  public synchronized void complete() {
+    try {
+      if (draft.isPresent()) {
+        draft.get().file().complete(draft.get().head());
+      }
+    } catch (IOException e) {
+      log(e);
+    }
+  }
+
+  private static void log(Exception cause) {
+    LOGGER
+        .atInfo()
+        .addKeyValue("reason", cause.getMessage())
+        .log("the patch is not kept for other sites");
+  }
+
+  @Override
+  public synchronized void close() {
+    try {
+      if (draft.isPresent()) {
+        draft.get().file().close();
+      }
+    } catch (IOException e) {
+      log(e);
+    }
+    draft = Optional.empty();
+  }
+}

@@ -1,0 +1,63 @@
+package io.sealift.agent.pull;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.sealift.agent.attempt.LinkConnectionScaler;
+import io.sealift.agent.attempt.TransferMemoryBudget;
+import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.model.CopyJobId;
+import io.sealift.model.RegionId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** The links from other regions, which all attempts share. Safe for use by many threads. */
+public final class InboundLinks {
+  /**
+   * The link from one region.
+   *
+   * @param speeds how fast one connection is, as each job has measured it
+   * @param survey one attempt answers the source's questions, and the others wait for that
+   */
+  record Link(
+      LinkConnectionScaler connections,
+      LoadingCache<CopyJobId, LinkSpeed> speeds,
+      ThroughputEstimator rate,
+      Lock survey) {}
+
+  private static final int MAX_JOBS = 256;
+
+  private final Map<RegionId, Link> links = new ConcurrentHashMap<>();
+  private final Semaphore further;
+
+  public InboundLinks(TransferMemoryBudget memory) {
+    this.further = new Semaphore(memory.furtherConnections());
+  }
+
+  Link from(RegionId region) {
+    return links.computeIfAbsent(
+        region,
+        id ->
+            new Link(
+                new LinkConnectionScaler(further),
+                Caffeine.newBuilder()
+                    .maximumSize(MAX_JOBS)
+                    .executor(Runnable::run)
+                    .build(job -> new LinkSpeed()),
+                new ThroughputEstimator(),
+                new ReentrantLock()));
+  }
+
+  /** How fast the last copies from the region arrived, in bytes per second. */
+  public Optional<Long> rateFrom(RegionId region) {
+    return from(region).rate().bytesPerSecond();
+  }
+
+  /** Whether one connection per attempt may be too few. */
+  public boolean hasHighLatency(RegionId region) {
+    return from(region).connections().hasHighLatency();
+  }
+}

@@ -1,0 +1,172 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.PatchHead;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.patch.PatchWindow;
+import io.sealift.blocks.transfer.SegmentReceiver;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.net.http.ByteRange;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One try to fetch the windows of a patch file, and to apply them. Safe for use by many threads.
+ */
+final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PatchWindowFetcher.class);
+
+  /**
+   * After this many mismatching windows in a row, the delta base must be missing or different.
+   * Further windows would only cost traffic.
+   */
+  private static final int MAX_MISMATCHES = 4;
+
+  /** The size of one read. After a broken connection, only the last read is repeated. */
+  private static final int PIECE_BYTES = 128 << 10;
+
+  /** Applies a decrypted patch window. Returns whether all its blocks have matched. */
+  @FunctionalInterface
+  interface WindowConsumer {
+    boolean apply(PatchHead.WindowLocation place, PatchWindow unit) throws FailureException;
+  }
+
+  private final PulledPatch.File file;
+  private final SegmentReceiver receiver;
+  private final WindowConsumer target;
+  private final boolean isLastTry;
+
+  /** The blocks of the patch windows that need not be fetched any more. */
+  private final BitSet tried;
+
+  private final AtomicInteger mismatches = new AtomicInteger();
+  private volatile boolean isReplaced;
+  private volatile boolean isUseless;
+
+  /**
+   * Prepares a try.
+   *
+   * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this
+   *     object
+   * @param isLastTry whether to go on after a window that does not open. Otherwise the try ends,
+   *     because the source may have made the file again under another key
+   */
+  PatchWindowFetcher(
+      PulledPatch.File file,
+      SegmentReceiver receiver,
+      WindowConsumer target,
+      BitSet tried,
+      boolean isLastTry) {
+    this.file = file;
+    this.receiver = receiver;
+    this.target = target;
+    this.tried = tried;
+    this.isLastTry = isLastTry;
+  }
+
+  /** Whether this try has ended early, because the source may have replaced the patch file. */
+  boolean isReplaced() {
+    return isReplaced;
+  }
+
+  @Override
+  public synchronized BlockSet open() {
+    BlockSet missing = receiver.missing().without(tried);
+    BitSet open = new BitSet();
+    if (!isReplaced && !isUseless) {
+      unitsOf(missing).forEach(unit -> open.or(unit.blocks().toBitSet()));
+    }
+    return file.head().hashes().blocks().and(open);
+  }
+
+  private List<PatchHead.WindowLocation> unitsOf(BlockSet blocks) {
+    BitSet numbers = blocks.toBitSet();
+    return file.head().units().stream()
+        .filter(unit -> unit.blocks().toBitSet().intersects(numbers))
+        .toList();
+  }
+
+  @Override
+  public BlockSet first(BlockSet blocks, long maxBytes) {
+    BitSet first = new BitSet();
+    long bytes = 0;
+    for (PatchHead.WindowLocation unit : unitsOf(blocks)) {
+      bytes += unit.range().length();
+      if (!first.isEmpty() && bytes > maxBytes) {
+        break;
+      }
+      first.or(unit.blocks().toBitSet());
+    }
+    return blocks.and(first);
+  }
+
+  @Override
+  public ParallelPull.PartFetcher over(SegmentPull pull) {
+    return part -> {
+      List<PatchHead.WindowLocation> units = unitsOf(part);
+      pull.need(
+          file.path(),
+          ByteRange.coalesce(units.stream().map(PatchHead.WindowLocation::range).toList()));
+      for (PatchHead.WindowLocation place : units) {
+        if (isUseless) {
+          return;
+        }
+        Optional<PatchWindow> unit = isReplaced ? Optional.empty() : get(pull, place);
+        if (unit.isPresent()) {
+          count(target.apply(place, unit.get()));
+        } else if (!isLastTry) {
+          isReplaced = true;
+          return;
+        }
+        markTried(place);
+      }
+    };
+  }
+
+  private void count(boolean hasMatched) {
+    if (mismatches.updateAndGet(before -> hasMatched ? 0 : before + 1) == MAX_MISMATCHES) {
+      isUseless = true;
+    }
+  }
+
+  private synchronized void markTried(PatchHead.WindowLocation place) {
+    tried.or(place.blocks().toBitSet());
+  }
+
+  private Optional<PatchWindow> get(SegmentPull pull, PatchHead.WindowLocation place)
+      throws FailureException {
+    byte[] sealed = new byte[(int) place.range().length()];
+    try {
+      for (int at = 0; at < sealed.length; at += PIECE_BYTES) {
+        int length = Math.min(PIECE_BYTES, sealed.length - at);
+        long offset = place.range().first() + at;
+        if (pull.rate().region().isLimited()) {
+          // Request one piece only: a whole window would fill the socket's buffer at full speed.
+          pull.need(file.path(), List.of(new ByteRange(offset, offset + length)));
+          pull.rate().request(length);
+        } else if (!pull.needs(offset)) {
+          pull.need(file.path(), List.of(new ByteRange(offset, place.range().end())));
+        }
+        pull.readAt(offset, ByteBuffer.wrap(sealed, at, length));
+      }
+      return Optional.of(file.key().open(place, sealed));
+    } catch (FailureException e) {
+      if (!(e instanceof EnvelopeException)
+          && e.code() != FailureCode.UNSUPPORTED
+          && e.code() != FailureCode.NEEDS_UPGRADE) {
+        throw e;
+      }
+      LOGGER
+          .atInfo()
+          .addKeyValue("reason", e.getMessage())
+          .log("a unit of the patch is not usable");
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.attempt.TransferMemoryBudget;
+import io.sealift.agent.rate.RegionRateLimiter;
+import io.sealift.model.FailureException;
+import io.sealift.model.RegionId;
+import io.sealift.model.StopSignal;
+
+/** Keeps one pull within the rates of its job and of its region. Confined to one thread. */
+final class PullRateLimiter {
+  private final AttemptContext context;
+  private final RegionRateLimiter region;
+  private final StageTimer timer;
+  private final StopSignal stop;
+
+  /** The bytes that have not arrived yet, but are already charged to the region's limit. */
+  private long paid;
+
+  PullRateLimiter(AttemptContext context, RegionId source, StageTimer timer, StopSignal stop) {
+    this.context = context;
+    this.region = context.regionLimit(source);
+    this.timer = timer;
+    this.stop = stop;
+  }
+
+  RegionRateLimiter region() {
+    return region;
+  }
+
+  /** The lower of both limits. */
+  long bytesPerSecond() {
+    return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
+  }
+
+  /** Waits until the rate limits allow a request for about this many bytes. */
+  void request(long bytes) throws FailureException {
+    paid =
+        region.isLimited()
+            ? Math.min(bytes, Math.max(region.requestBytes(), TransferMemoryBudget.BLOCK_BYTES))
+            : 0;
+    book(context.rateLimiter().acquire(0, stop));
+    book(region.acquire(paid, stop));
+  }
+
+  /** Waits until the rate limits allow reading this many bytes of a response. */
+  void read(long bytes) throws FailureException {
+    book(context.rateLimiter().acquire(bytes, stop));
+    if (bytes > paid) {
+      book(region.acquire(bytes - paid, stop));
+    }
+    paid = Math.max(0, paid - bytes);
+  }
+
+  /**
+   * Records time only after a wait. Otherwise other threads' work would count as waiting for the
+   * limit.
+   */
+  private void book(boolean hasWaited) {
+    if (hasWaited) {
+      timer.lap(StageTimer.Stage.LIMIT);
+    }
+  }
+}

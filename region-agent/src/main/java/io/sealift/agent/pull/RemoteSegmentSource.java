@@ -1,0 +1,49 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.envelope.SegmentHead;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.CheckedBlock;
+import io.sealift.blocks.transfer.LinkSpeed;
+import io.sealift.blocks.transfer.SegmentSource;
+import io.sealift.model.FailureException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** One thread's connection to the agents that have a segment. Confined to that thread. */
+final class RemoteSegmentSource implements SegmentSource {
+  private final SegmentPull pull;
+  private final PulledSegment segment;
+  private ByteBuffer arriving;
+
+  /**
+   * Creates a source.
+   *
+   * @param arriving for a block that is fetched whole. If it is too small, a larger one is created
+   *     at the first such block
+   */
+  RemoteSegmentSource(SegmentPull pull, PulledSegment segment, ByteBuffer arriving) {
+    this.pull = pull;
+    this.segment = segment;
+    this.arriving = arriving;
+  }
+
+  @Override
+  public LinkSpeed.Sample fetch(BlockSet blocks, BlockConsumer arrivals) throws FailureException {
+    SegmentHead head = segment.head(pull);
+    if (arriving.capacity() < blocks.geometry().blockSizeBytes()) {
+      arriving = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
+    }
+    long bytes = Arrays.stream(blocks.numbers()).mapToLong(head::storedLength).sum();
+    pull.rate().request(bytes);
+    pull.need(head, blocks.toBitSet());
+    long nanos = 0;
+    for (int block : blocks.numbers()) {
+      ByteBuffer sealed = arriving.clear().limit(head.storedLength(block));
+      CheckedBlock.FrameReader frame = into -> segment.open(block, sealed, into);
+      pull.block(head, block, sealed, () -> arrivals.accept(block, frame));
+      nanos += pull.lastReadNanos();
+    }
+    pull.skipPadding(head, arriving);
+    return new LinkSpeed.Sample(bytes, nanos);
+  }
+}

@@ -1,0 +1,36 @@
+package io.sealift.agent.pull;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/** A moving average of one link's throughput, which ignores idle time. Thread-safe. */
+final class ThroughputEstimator {
+  /** After this time, the earlier bytes count half. */
+  private static final long PERIOD_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final long LEAST_BYTES = 1 << 20;
+
+  private long bytes;
+  private long nanos;
+  private Optional<Long> lastNanos = Optional.empty();
+  private Optional<Long> rate = Optional.empty();
+
+  /** Counts bytes that a pull has got between these two times. Overlapping times count once. */
+  synchronized void arrived(long count, long fromNanos, long toNanos) {
+    long start = lastNanos.filter(last -> last - fromNanos > 0).orElse(fromNanos);
+    bytes += count;
+    nanos += Math.max(0, toNanos - start);
+    lastNanos = Optional.of(toNanos);
+    if (bytes >= LEAST_BYTES && nanos > 0) {
+      rate = Optional.of((long) (bytes * 1e9 / nanos));
+    }
+    if (bytes >= 2 * LEAST_BYTES && nanos > PERIOD_NANOS) {
+      bytes /= 2;
+      nanos /= 2;
+    }
+  }
+
+  synchronized Optional<Long> bytesPerSecond() {
+    return rate;
+  }
+}

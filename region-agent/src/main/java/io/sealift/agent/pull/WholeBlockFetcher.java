@@ -1,0 +1,57 @@
+package io.sealift.agent.pull;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.transfer.SegmentReceiver;
+import io.sealift.model.FailureException;
+import java.nio.ByteBuffer;
+
+/**
+ * Gets blocks as the source stores them.
+ *
+ * @param own the pull of the attempt's own thread
+ */
+public record WholeBlockFetcher(SegmentPull own, PulledSegment segment, SegmentReceiver receiver)
+    implements ParallelPull.FetchStrategy {
+  /**
+   * Whether the missing blocks should come as a patch. May get a few of them, to measure the link.
+   *
+   * @throws FailureException if those blocks cannot be fetched or stored, for example with {@code
+   *     SOURCE_UNREACHABLE}
+   */
+  public boolean wantsPatch() throws FailureException {
+    return receiver.wantsPatch(source(own), own.speed(), own.way());
+  }
+
+  /**
+   * Gets all missing blocks.
+   *
+   * @throws FailureException with {@code SOURCE_CORRUPT}, {@code TRANSFER_CORRUPT} or {@code
+   *     DIGEST_MISMATCH} for a bad block, {@code SOURCE_UNREACHABLE}, or the code of the store or
+   *     the stop signal
+   */
+  public void getAll(AttemptContext context) throws FailureException {
+    ParallelPull.run(context, own, this);
+  }
+
+  @Override
+  public BlockSet open() {
+    return receiver.missing();
+  }
+
+  @Override
+  public BlockSet first(BlockSet blocks, long maxBytes) {
+    return blocks.first(maxBytes);
+  }
+
+  @Override
+  public ParallelPull.PartFetcher over(SegmentPull pull) {
+    RemoteSegmentSource source = source(pull);
+    return part -> receiver.fetch(part, source);
+  }
+
+  private RemoteSegmentSource source(SegmentPull pull) {
+    return new RemoteSegmentSource(
+        pull, segment, pull == own ? segment.buffers().direct() : ByteBuffer.allocate(0));
+  }
+}

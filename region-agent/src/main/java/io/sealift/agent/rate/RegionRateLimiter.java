@@ -1,0 +1,68 @@
+package io.sealift.agent.rate;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import java.util.Optional;
+
+/**
+ * This agent's share of its region's bandwidth calendar. Pulls acquire their bytes before they send
+ * a request, and request little at once. Otherwise each connection would fill its socket's buffer
+ * at full speed. Thread-safe.
+ */
+public final class RegionRateLimiter {
+  /** Ethernet, IP and TCP add 66 bytes to each 1448. */
+  private static final int BYTES_PER_HEADER_BYTE = 22;
+
+  private static final int REQUESTS_PER_SECOND = 8;
+
+  private final RateLimiter limiter = new RateLimiter(Optional.empty());
+  private volatile boolean isOff;
+
+  /** Sets the limit in bytes per second: 0 pauses all pulls, and empty means no limit. */
+  public void set(Optional<Long> rate) {
+    isOff = rate.equals(Optional.of(0L));
+    if (!isOff) {
+      limiter.limit(rate);
+    }
+  }
+
+  /** Returns the current limit, or {@link Long#MAX_VALUE} if there is none. */
+  public long bytesPerSecond() {
+    return limiter.bytesPerSecond();
+  }
+
+  public boolean isLimited() {
+    return bytesPerSecond() != Long.MAX_VALUE;
+  }
+
+  /** The most bytes in one request, unless one block is larger. */
+  public long requestBytes() {
+    return bytesPerSecond() / REQUESTS_PER_SECOND;
+  }
+
+  /**
+   * Waits until these bytes may be requested. Returns whether it waited.
+   *
+   * @throws FailureException {@code PAUSED} while the region is off
+   */
+  public boolean acquire(long bytes, StopSignal stop) throws FailureException {
+    requireOn();
+    return limiter.acquire(
+        onWire(bytes),
+        () -> {
+          requireOn();
+          stop.check();
+        });
+  }
+
+  private static long onWire(long bytes) {
+    return bytes + bytes / BYTES_PER_HEADER_BYTE;
+  }
+
+  private void requireOn() throws FailureException {
+    if (isOff) {
+      throw new FailureException(FailureCode.PAUSED, "the region's bandwidth limit is off");
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.sealift.agent.server;
+
+import io.sealift.model.release.ReleaseHeader;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.net.server.GuardedTransport;
+import io.sealift.net.server.TcpSocketTuning;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** An HTTP server of an agent, with limits. By default, Vert.x has no timeouts. Thread-safe. */
+public abstract class AgentHttpServer {
+  // On a long link, an agent opens up to 32 connections to another one. All ports share the limit.
+  private static final int MAX_CONNECTIONS = 4096;
+  private static final Duration HEAD = Duration.ofSeconds(20);
+  private static final Duration IDLE = Duration.ofMinutes(1);
+  private static final int MAX_INITIAL_LINE_BYTES = 1024;
+  // A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
+  private static final int MAX_HEADER_BYTES = 16 << 10;
+
+  final Vertx vertx;
+  final HttpServer server;
+  private volatile boolean stopping;
+
+  AgentHttpServer(Vertx vertx, HttpServerOptions options) {
+    this.vertx = vertx;
+    this.server = vertx.createHttpServer(options);
+  }
+
+  /** Creates the Vert.x that the ports of an agent need. */
+  public static Vertx newVertx() {
+    return GuardedTransport.vertx(
+        new VertxOptions().setPreferNativeTransport(true),
+        new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE));
+  }
+
+  /** HTTP/1.1 only, no compression, with timeouts and limited heads. */
+  static HttpServerOptions serverOptions() {
+    return new HttpServerOptions()
+        .setIdleTimeout(Math.toIntExact(IDLE.toSeconds()))
+        .setIdleTimeoutUnit(TimeUnit.SECONDS)
+        .setMaxInitialLineLength(MAX_INITIAL_LINE_BYTES)
+        .setMaxHeaderSize(MAX_HEADER_BYTES)
+        // The default cuts uploads into pieces of 8 KiB, which halves their speed.
+        .setMaxChunkSize(BodyReader.MAX_READ_BYTES)
+        .setHttp2ClearTextEnabled(false)
+        .setUseAlpn(false)
+        .setCompressionSupported(false)
+        .setDecompressionSupported(false)
+        // With these extensions, each request in a long pipeline fails with a stack trace.
+        .setPerFrameWebSocketCompressionSupported(false)
+        .setPerMessageWebSocketCompressionSupported(false)
+        .setTcpNoDelay(true)
+        .setReuseAddress(true);
+  }
+
+  /**
+   * Lets the server handle requests, within the limits for connections and for the time that a
+   * request head may take.
+   *
+   * @param tune prepares each new connection
+   */
+  final void serve(Handler<HttpConnection> tune, Handler<HttpServerRequest> requests) {
+    server.connectionHandler(
+        connection -> {
+          ConnectionGuard.watch(connection);
+          tune.handle(connection);
+        });
+    server.requestHandler(
+        request -> {
+          ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
+          // Disconnect instead of refusing, because the block port would have to sign a refusal.
+          if (!place.admitsRequest()) {
+            place.abort();
+            return;
+          }
+          place.requestReceived();
+          request.response().endHandler(ended -> place.responseSent());
+          if (request.headers().contains(ReleaseHeader.NAME)) {
+            // Set the release header last, because a refusal clears the headers.
+            request
+                .response()
+                .headersEndHandler(
+                    last ->
+                        request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.OWN));
+          }
+          requests.handle(request);
+        });
+  }
+
+  /** Starts to listen. Returns the port, which is a free one if 0 was given. */
+  public Future<Integer> listen(String host, int port) {
+    return server
+        .listen(port, host)
+        .map(HttpServer::actualPort)
+        .map(TcpSocketTuning::clampSegmentSize);
+  }
+
+  /** Refuses new requests from now on. Running ones may continue for at most {@code grace}. */
+  public Future<Void> drain(Duration grace) {
+    stopping = true;
+    return server.shutdown(grace.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  public Future<Void> close() {
+    stopping = true;
+    return server.close();
+  }
+
+  final boolean isStopping() {
+    return stopping;
+  }
+}

@@ -1,0 +1,87 @@
+package io.sealift.agent.server;
+
+import io.sealift.net.server.FairShareLimiter;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * Runs users' transfers on a limited number of threads. A user who sends or reads slowly keeps a
+ * thread for a long time, so the transfers of one user leave threads for others. Transfers without
+ * a thread wait. Safe for use by many threads.
+ */
+final class FairTransferExecutor implements AutoCloseable {
+  private static final int MAX_WAITING = 64;
+
+  private record QueuedTransfer(Object user, Runnable transfer) {}
+
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(task -> new Thread(task, "user-transfer"));
+  private final FairShareLimiter<Object> runningPlaces;
+  private final FairShareLimiter<Object> waitingPlaces = new FairShareLimiter<>(MAX_WAITING);
+  private final List<QueuedTransfer> waiting = new ArrayList<>();
+  private final List<QueuedTransfer> running = new ArrayList<>();
+
+  FairTransferExecutor(int most) {
+    this.runningPlaces = new FairShareLimiter<>(most);
+  }
+
+  /** Runs a transfer, now or later. Throws if too many are waiting. */
+  synchronized void execute(Object user, Runnable transfer) {
+    if (!waitingPlaces.tryAcquire(user)) {
+      throw new RejectedExecutionException("too many transfers at once");
+    }
+    waiting.add(new QueuedTransfer(user, transfer));
+    startWaiting();
+  }
+
+  /** Takes a transfer out of the queue. Returns false if it has started. */
+  synchronized boolean withdraw(Object user, Runnable transfer) {
+    boolean waited = waiting.remove(new QueuedTransfer(user, transfer));
+    if (waited) {
+      waitingPlaces.release(user);
+    }
+    return waited;
+  }
+
+  private void startWaiting() {
+    Iterator<QueuedTransfer> oldest = waiting.iterator();
+    while (oldest.hasNext()) {
+      QueuedTransfer next = oldest.next();
+      if (runningPlaces.tryAcquire(next.user())) {
+        oldest.remove();
+        waitingPlaces.release(next.user());
+        running.add(next);
+        threads.execute(() -> run(next));
+      }
+    }
+  }
+
+  private void run(QueuedTransfer started) {
+    try {
+      started.transfer().run();
+    } finally {
+      release(started.user(), started.transfer());
+    }
+  }
+
+  /** Frees the slot of a started transfer, also if its thread still waits for a disk that hangs. */
+  synchronized void release(Object user, Runnable transfer) {
+    if (!running.remove(new QueuedTransfer(user, transfer))) {
+      return;
+    }
+    runningPlaces.release(user);
+    if (!threads.isShutdown()) {
+      startWaiting();
+    }
+  }
+
+  /** Interrupts the running transfers. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+}

@@ -1,0 +1,39 @@
+package io.sealift.agent.server;
+
+import io.sealift.agent.grant.SourceClient;
+import io.sealift.agent.patch.PatchService;
+import io.sealift.agent.transfer.FingerprintReply;
+import io.sealift.agent.transfer.HttpRefusalException;
+import io.sealift.agent.transfer.PatchPendingException;
+import io.sealift.agent.transfer.TicketAuthorizer;
+import io.sealift.model.FailureException;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.security.ticket.TransferTicket;
+import io.vertx.core.http.HttpServerRequest;
+
+/**
+ * Receives the fingerprints of a site's delta base, for a patch against a version that this region
+ * lacks.
+ */
+record FingerprintReplyHandler(TicketAuthorizer gate, PatchService patches) {
+  String handle(HttpServerRequest request, byte[] body)
+      throws HttpRefusalException, FailureException {
+    TransferTicket.Pull ticket = gate.require(request, TransferTicket.Pull.class);
+    if (!request.path().equals(FingerprintReply.PATH + ticket.snapshotId())) {
+      throw new HttpRefusalException(401, "ticket is for something else");
+    }
+    gate.caller(request, ticket.target());
+    try {
+      return StrictJson.text(
+          new SourceClient.FingerprintQuestion(
+              patches
+                  .exchangeFingerprints(ticket, FingerprintReply.decode(body))
+                  .orElse(new byte[0])));
+    } catch (PatchPendingException e) {
+      throw new HttpRefusalException(429, String.valueOf(e.getMessage()));
+    } catch (MessageFormatException e) {
+      throw new HttpRefusalException(400, String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.sealift.agent.server;
+
+import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.runtime.schedule.InterruptibleWaits;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The bodies of a request and of its response, which are open at the same time. Created on the
+ * event loop, then used by one other thread.
+ */
+final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoCloseable {
+  /** The timeout for writing one frame: enough for a block at 2 KB/s. */
+  private static final long WRITE_TIMEOUT_SECONDS = 300;
+
+  private final Optional<BodyReader> body;
+  private final HttpServerResponse response;
+  private final StopSignal stop;
+  private Future<Void> lastWrite = Future.succeededFuture();
+
+  private HttpBodyTransport(
+      Optional<BodyReader> body, HttpServerResponse response, StopSignal stop) {
+    this.body = body;
+    this.response =
+        response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream");
+    this.stop = stop;
+  }
+
+  /** Takes over the request's body, before any other thread uses the request. */
+  static HttpBodyTransport bothWays(HttpServerRequest request, StopSignal stop) {
+    return new HttpBodyTransport(
+        Optional.of(BodyReader.of(request)),
+        request.response().putHeader(HttpHeaders.CONNECTION, "close"),
+        stop);
+  }
+
+  /** Creates a write-only transport for a request without a body. The connection stays open. */
+  static HttpBodyTransport answerOnly(HttpServerRequest request, StopSignal stop) {
+    return new HttpBodyTransport(Optional.empty(), request.response(), stop);
+  }
+
+  // The frame is passed on before the wait, so that a failure leaves no gap before the refusal.
+  @Override
+  public void write(ByteBuffer frame) throws FailureException {
+    CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();
+    if (response.closed()) {
+      throw broken("the client closed the connection");
+    }
+    lastWrite = response.write(ZeroCopyBuffers.written(frame));
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_SECONDS);
+    while (!isWritten(before)) {
+      stop.check();
+      if (System.nanoTime() - deadline > 0) {
+        throw broken("the client does not read");
+      }
+    }
+  }
+
+  private static boolean isWritten(CompletableFuture<Void> write) throws FailureException {
+    try {
+      write.get(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw broken("the client closed the connection");
+    } catch (InterruptedException e) {
+      throw InterruptibleWaits.agentStopping(e);
+    }
+  }
+
+  private static FailureException broken(String reason) {
+    return new FailureException(FailureCode.SOURCE_UNREACHABLE, reason);
+  }
+
+  @Override
+  public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
+    body.orElseThrow().readFully(into, length, waiting);
+  }
+
+  /**
+   * Always false: waiting input is never a refusal here, but only a client's pipelined messages.
+   */
+  @Override
+  public boolean hasInput() {
+    return false;
+  }
+
+  /** Discards the rest of the request's body. */
+  @Override
+  public void close() {
+    body.ifPresent(BodyReader::close);
+  }
+}

@@ -1,0 +1,50 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.envelope.Salts;
+import io.sealift.security.signature.Hashes;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HexFormat;
+
+/**
+ * Issues and verifies stateless challenges for the authentication of hosts. A challenge contains
+ * its time and a MAC, so clients without a key cannot fill any memory. Safe for use by many
+ * threads.
+ */
+final class ChallengeIssuer {
+
+  private static final Duration VALID = Duration.ofMinutes(30);
+
+  private final byte[] secret = Salts.generate();
+  private final InstantSource steady;
+  private final Instant start;
+
+  ChallengeIssuer(InstantSource steady) {
+    this.steady = steady;
+    this.start = steady.instant();
+  }
+
+  /**
+   * Returns a new challenge. It starts with the certificate's hash, so that hosts notice a
+   * challenge that was relayed.
+   */
+  String next(String certificateSha256) {
+    return withMac(certificateSha256 + "-" + Duration.between(start, steady.instant()).toNanos());
+  }
+
+  boolean isValid(String challenge) {
+    String text = challenge.split("\\.", 2)[0];
+    String nanos = text.substring(text.indexOf('-') + 1);
+    return MessageDigest.isEqual(
+            withMac(text).getBytes(StandardCharsets.UTF_8),
+            challenge.getBytes(StandardCharsets.UTF_8))
+        && steady.instant().isBefore(start.plusNanos(Long.parseLong(nanos)).plus(VALID));
+  }
+
+  private String withMac(String text) {
+    return text + "." + HexFormat.of().formatHex(Hashes.hmacSha256(secret, text));
+  }
+}

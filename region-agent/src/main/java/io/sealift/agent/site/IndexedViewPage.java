@@ -1,0 +1,115 @@
+package io.sealift.agent.site;
+
+import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
+import io.sealift.model.SnapshotId;
+import io.sealift.model.digest.DiskDigest;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.RefusalReason;
+import io.sealift.protocol.message.JsonErrorMessages;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.view.HostAccessKey;
+import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
+import io.sealift.protocol.view.ViewMessage.ViewPage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A page of a view, with its images parsed once. */
+record IndexedViewPage(ViewPage page, List<Entry> images) {
+
+  private static final Logger LOGGER = LoggerFactory.getLogger(IndexedViewPage.class);
+
+  /**
+   * One image of the view. It keeps only the fields that access decisions need, because a region
+   * may have 50,000 images.
+   */
+  record Entry(
+      ImageWithReaders text,
+      AccountId owner,
+      String name,
+      List<ImageId> ids,
+      List<SnapshotId> snapshots,
+      List<DiskDigest> digests,
+      Optional<Refusal> refusal,
+      boolean namesHigherVersion) {
+
+    boolean isVisibleTo(HostAccessKey key) {
+      return text.readers().contains(key.account()) && key.covers(owner, name);
+    }
+  }
+
+  /**
+   * Indexes a page. Skips an image that cannot be parsed, so that the page's revocations still take
+   * effect.
+   */
+  static IndexedViewPage of(ViewPage page) {
+    List<Entry> entries = new ArrayList<>();
+    for (ImageWithReaders text : page.images()) {
+      try {
+        entries.add(entry(text));
+      } catch (IOException e) {
+        LOGGER
+            .atWarn()
+            .addKeyValue("reason", JsonErrorMessages.explain(e))
+            .log("image in the view skipped");
+      }
+    }
+    return new IndexedViewPage(page, List.copyOf(entries));
+  }
+
+  /**
+   * Parses one image. An image that needs a newer release stays in the index, so that it does not
+   * look deleted.
+   */
+  private static Entry entry(ImageWithReaders text) throws IOException {
+    String json = text.image().text();
+    try {
+      SiteImage site = PeerJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      ImageJson image = site.image();
+      return new Entry(
+          text,
+          image.owner(),
+          image.name(),
+          ids(image.imageId(), site.replaces()),
+          image.disks().stream().map(ImageJson.ImageDisk::snapshotId).toList(),
+          image.disks().stream().map(ImageJson.ImageDisk::digest).toList(),
+          site.refusal(),
+          site.highestNumber() > image.version());
+    } catch (NewerReleaseException e) {
+      StableEntryFields site = StrictJson.readLenient(json, StableEntryFields.class);
+      StableImageFields image = site.image();
+      String reason = "for this image, the site's agent " + e.getMessage();
+      return new Entry(
+          text,
+          image.owner(),
+          image.name(),
+          ids(image.imageId(), site.replaces()),
+          image.disks().stream().map(StableDiskFields::snapshotId).toList(),
+          List.of(),
+          Optional.of(Refusal.of(RefusalReason.UNAVAILABLE, "", reason)),
+          true);
+    }
+  }
+
+  private static List<ImageId> ids(ImageId own, List<ImageId> replaced) {
+    return Stream.concat(Stream.of(own), replaced.stream()).toList();
+  }
+
+  /** The part that the entries of all releases have. */
+  private record StableEntryFields(StableImageFields image, List<ImageId> replaces) {}
+
+  private record StableImageFields(
+      ImageId imageId, AccountId owner, String name, List<StableDiskFields> disks) {}
+
+  private record StableDiskFields(SnapshotId snapshotId) {}
+}

@@ -1,0 +1,218 @@
+package io.sealift.agent.site;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.Salts;
+import io.sealift.agent.envelope.SealedMessage;
+import io.sealift.agent.kms.DataKeyPair;
+import io.sealift.agent.kms.EncryptionContext;
+import io.sealift.agent.kms.Kms;
+import io.sealift.agent.kms.KmsException;
+import io.sealift.model.AccountId;
+import io.sealift.model.KeyReference;
+import io.sealift.model.KeyRingId;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.WrappedKey;
+import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.ViewMessage.ViewHead;
+import io.sealift.protocol.view.ViewMessage.ViewPage;
+import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.Directories;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.CoordinatorTime;
+import io.sealift.security.ticket.TextSigner;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * An agent's saved state, as {@code docs/reference/formats.md} describes it. It is encrypted under
+ * the region's key ring, so a writer of the store cannot plant an access key. Each page has its own
+ * file, so a change writes little. Used by one thread at a time.
+ */
+final class SavedViewFiles implements AutoCloseable {
+
+  private static final String KEY = "key.json";
+  private static final String HEAD = "head";
+  private static final String TIME = "time";
+  private static final String PAGE = "page-";
+
+  /**
+   * A placeholder account for wrapping the state's data key. Every account may use the region's
+   * default key, and the wrapped key does not name it.
+   */
+  private static final AccountId CALLER = new AccountId("agent");
+
+  private static final JsonMessageCodec<StateKey> KEYS = JsonMessageCodec.lenient(StateKey.class);
+  private static final JsonMessageCodec<ViewMessage> VIEWS =
+      JsonMessageCodec.lenient(ViewMessage.class);
+  private static final JsonMessageCodec<CoordinatorTime.Estimate> TIMES =
+      JsonMessageCodec.lenient(CoordinatorTime.Estimate.class);
+
+  /** The wrapped data key of the saved state. It is the only file that is not encrypted. */
+  record StateKey(KeyRingId ringId, WrappedKey wrappedKey) {}
+
+  private final Path directory;
+  private final KeyRingId ringId;
+  private final DataKey key;
+  private final Set<String> savedPages = new HashSet<>();
+
+  private SavedViewFiles(Path directory, KeyRingId ringId, DataKey key) {
+    this.directory = directory;
+    this.ringId = ringId;
+    this.key = key;
+  }
+
+  /** Reads the wrapped data key of the saved state. Empty if the agent has saved nothing yet. */
+  static Optional<StateKey> readKey(Path directory) throws IOException, MessageFormatException {
+    Path file = directory.resolve(KEY);
+    return Files.isRegularFile(file)
+        ? Optional.of(KEYS.decode(Files.readAllBytes(file)))
+        : Optional.empty();
+  }
+
+  static SavedViewFiles open(Path directory, StateKey saved, Kms kms, EncryptionContext context)
+      throws KmsException {
+    return new SavedViewFiles(directory, saved.ringId(), kms.unwrap(saved.wrappedKey(), context));
+  }
+
+  /** Creates an empty saved state in the directory, and deletes any earlier one. */
+  static SavedViewFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException, IOException {
+    // A writer of the store may have planted a link to the key ring.
+    if (Files.isSymbolicLink(directory)) {
+      Files.delete(directory);
+    }
+    if (!Files.exists(directory)) {
+      // Do not create the parents: they are missing if the store is no longer mounted.
+      Files.createDirectory(directory);
+      Directories.sync(Directories.of(directory));
+    }
+    delete(directory, name -> name.equals(HEAD) || name.equals(TIME) || name.startsWith(PAGE));
+    Optional<StateKey> earlier = earlierKey(directory, ringId, kms, context);
+    StateKey key = earlier.isPresent() ? earlier.get() : newKey(ringId, kms, context);
+    AtomicFile.writePrivate(directory.resolve(KEY), KEYS.encode(key));
+    return open(directory, key, kms, context);
+  }
+
+  private static StateKey newKey(KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException {
+    try (DataKeyPair pair = kms.generateDataKey(KeyReference.DEFAULT, CALLER, context)) {
+      return new StateKey(ringId, pair.wrapped());
+    }
+  }
+
+  /**
+   * Returns the key of another agent of this store. A machine that joins again gets a new id, but
+   * hosts must still recognize it in the next outage.
+   */
+  private static Optional<StateKey> earlierKey(
+      Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
+      throws KmsException, IOException {
+    for (Path other : Directories.list(Directories.of(directory))) {
+      try {
+        Optional<StateKey> key = readKey(other).filter(found -> found.ringId().equals(ringId));
+        if (key.isPresent()) {
+          kms.unwrap(key.get().wrappedKey(), context).close();
+          return key;
+        }
+      } catch (KmsException e) {
+        if (e.isOutage()) {
+          throw e;
+        }
+      } catch (IOException | MessageFormatException e) {
+        // Skip this damaged key file: that of the next agent may be intact.
+      }
+    }
+    return Optional.empty();
+  }
+
+  boolean exists() {
+    return Files.exists(directory.resolve(KEY));
+  }
+
+  KeyRingId ringId() {
+    return ringId;
+  }
+
+  TextSigner signer() {
+    return key.signer();
+  }
+
+  /** Reads the saved view. Empty if none was saved yet. */
+  Optional<SiteView> readView() throws IOException, MessageFormatException {
+    if (!Files.exists(directory.resolve(HEAD))) {
+      return Optional.empty();
+    }
+    ViewHead head = (ViewHead) VIEWS.decode(read(HEAD));
+    Map<Integer, IndexedViewPage> pages = new HashMap<>();
+    for (Map.Entry<Integer, String> page : head.pages().entrySet()) {
+      String name = pageName(page.getKey(), page.getValue());
+      pages.put(page.getKey(), IndexedViewPage.of((ViewPage) VIEWS.decode(read(name))));
+      savedPages.add(name);
+    }
+    return Optional.of(new SiteView(head, pages));
+  }
+
+  /** Writes the head after its pages, so a power cut leaves either the old view or the new one. */
+  void save(SiteView view) throws IOException {
+    Set<String> names = new HashSet<>();
+    for (IndexedViewPage each : view.pages().values()) {
+      String name = pageName(each.page().number(), each.page().id());
+      names.add(name);
+      if (!savedPages.contains(name)) {
+        write(name, VIEWS.encode(each.page()));
+        savedPages.add(name);
+      }
+    }
+    write(HEAD, VIEWS.encode(view.head()));
+    savedPages.retainAll(names);
+    delete(directory, name -> name.startsWith(PAGE) && !names.contains(name));
+  }
+
+  CoordinatorTime.Estimate readTime() throws IOException, MessageFormatException {
+    return TIMES.decode(read(TIME));
+  }
+
+  void save(CoordinatorTime.Estimate time) throws IOException {
+    write(TIME, TIMES.encode(time));
+  }
+
+  private static String pageName(int number, String id) {
+    return PAGE + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
+  }
+
+  // The name is authenticated, so no file can take the place of another.
+  private void write(String name, byte[] plain) throws IOException {
+    AtomicFile.writePrivate(
+        directory.resolve(name), SealedMessage.seal(key, name, Salts.generate(), plain));
+  }
+
+  private byte[] read(String name) throws IOException {
+    return SealedMessage.open(key, name, Files.readAllBytes(directory.resolve(name)))
+        .orElseThrow(() -> new IOException("file %s was altered".formatted(name)));
+  }
+
+  private static void delete(Path directory, Predicate<String> names) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (names.test(String.valueOf(file.getFileName()))) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    key.close();
+  }
+}

@@ -1,0 +1,91 @@
+package io.sealift.agent.snapshot;
+
+import io.sealift.agent.envelope.DataKey;
+import io.sealift.agent.envelope.PartialSegmentHead;
+import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentSealer;
+import io.sealift.agent.store.AttemptFile;
+import io.sealift.blocks.disk.BlockHashes;
+import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.LocalBlocks;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+import java.util.BitSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The blocks that an interrupted attempt has written with a {@link SealingWriter}. It does not
+ * matter how they came: from which agent, and whole or from a patch. Confined to one thread.
+ */
+final class ResumableBlocks implements LocalBlocks, AutoCloseable {
+  private static final Logger LOGGER = LoggerFactory.getLogger(ResumableBlocks.class);
+
+  private final FileChannel file;
+  private final BlockSet blocks;
+  private final int headLength;
+  private final PartialSegmentHead head;
+  private final byte[] sealed;
+
+  /** Reads the head. Fails if the attempt has written nothing. The file stays the caller's. */
+  ResumableBlocks(FileChannel file, DataKey dataKey, SealContext content, BlockSet blocks)
+      throws IOException {
+    this.file = file;
+    this.blocks = blocks;
+    this.headLength = SegmentSealer.headLength(blocks.geometry(), blocks.segment());
+    byte[] bytes = new byte[headLength];
+    AttemptFile.readFully(file, ByteBuffer.wrap(bytes), 0);
+    this.head = new PartialSegmentHead(dataKey, content, blocks.segment(), bytes);
+    this.sealed = new byte[blocks.geometry().blockSizeBytes()];
+  }
+
+  /** The total length of the frames that the interrupted attempt has written. */
+  long frameBytes() {
+    return Arrays.stream(blocks.numbers()).mapToLong(head::frameLength).sum();
+  }
+
+  long receivedBytes() {
+    return head.receivedBytes();
+  }
+
+  @Override
+  public BlockSet candidates(BlockHashes wanted) {
+    BitSet noted = new BitSet();
+    for (int block : blocks.numbers()) {
+      noted.set(block, head.frameLength(block) > 0);
+    }
+    return wanted.blocks().and(noted);
+  }
+
+  /**
+   * Looks for the frame at its final position, and then at the temporary position of a frame that
+   * arrived out of order.
+   */
+  @Override
+  public int readFrame(int segment, int block, byte[] into) {
+    int[] numbers = blocks.numbers();
+    int index = Arrays.binarySearch(numbers, block);
+    long placed = headLength + Arrays.stream(numbers, 0, index).mapToLong(head::frameLength).sum();
+    boolean isRead =
+        open(block, placed, into)
+            || open(block, SealingWriter.waitingPlace(headLength, index, sealed.length), into);
+    return isRead ? head.frameLength(block) : 0;
+  }
+
+  private boolean open(int block, long position, byte[] into) {
+    try {
+      AttemptFile.readFully(file, ByteBuffer.wrap(sealed, 0, head.frameLength(block)), position);
+      return head.open(block, sealed, into);
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("a kept block cannot be read");
+      return false;
+    }
+  }
+
+  @Override
+  public void close() {
+    head.close();
+  }
+}

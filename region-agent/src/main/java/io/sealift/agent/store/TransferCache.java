@@ -1,0 +1,293 @@
+package io.sealift.agent.store;
+
+import io.sealift.model.AttemptId;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.DiskReserve;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An LRU cache of files that only save traffic: patches, and the files of interrupted attempts.
+ * They are on the agent's disk, also if its store is a bucket. Any agent may delete any of them at
+ * any time, so they are evicted when other data needs the space. No backup or scrub needs them.
+ * Safe for use by many threads.
+ *
+ * <pre>
+ * spare/part.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;attemptId&gt;
+ * spare/patch.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;older version&gt;
+ * </pre>
+ */
+public final class TransferCache {
+  private static final Logger LOGGER = LoggerFactory.getLogger(TransferCache.class);
+
+  /** Patches take at most a tenth of the disk, and never more than stays free beside them. */
+  private static final int DISK_PARTS = 10;
+
+  /** A writer that is about to reach the reserve gets this much room: two usual segments. */
+  private static final long WRITER_BYTES = 128L << 20;
+
+  /**
+   * The most partial segment files that are kept. No quota counts the files of interrupted uploads,
+   * so a user must not leave many of them.
+   */
+  private static final int MAX_PARTS = 64;
+
+  /**
+   * The age at which possibly orphaned files are deleted: partial segments, half-written patches,
+   * and patches for one site, which may have deleted its delta base.
+   */
+  private static final Duration UNFINISHED_AGE = Duration.ofDays(7);
+
+  private static final String PART = "part.";
+  private static final String PATCH = "patch.";
+  private static final String DRAFT = "draft.";
+
+  private record Entry(Path path, long bytes, Instant usedAt) {
+    String name() {
+      return String.valueOf(path.getFileName());
+    }
+
+    /** The snapshots of this region that the file needs. */
+    Stream<SnapshotId> snapshots() {
+      return Arrays.stream(name().split("\\."))
+          .flatMap(word -> StoreLayout.snapshot(word).stream());
+    }
+  }
+
+  private final Path directory;
+  private final DiskReserve disk;
+
+  /** The bytes of kept files that attempts are taking over. They exist twice for a moment. */
+  private final AtomicLong doubled = new AtomicLong();
+
+  /** Does not create the cache's directory yet, because a store may be read-only. */
+  public TransferCache(Path root, DiskReserve disk) {
+    this.directory = root.resolve("spare");
+    this.disk = disk;
+  }
+
+  /** Returns the directory, after creating it if necessary. */
+  public Path directory() throws IOException {
+    Directories.create(directory);
+    return directory;
+  }
+
+  /** Returns the name for the file of a new attempt. It stays until the segment is reported. */
+  public Path newPart(SnapshotId snapshot, SegmentFileName file) throws IOException {
+    // Each attempt during an outage leaves an empty file, which must not displace one with blocks.
+    List<Entry> parts =
+        entries(PART).stream().sorted(Comparator.comparing(part -> part.bytes() > 0)).toList();
+    parts
+        .subList(0, Math.max(0, parts.size() + 1 - MAX_PARTS))
+        .forEach(part -> delete(part.path()));
+    return directory().resolve(partsOf(snapshot, file.segment()) + file.attempt());
+  }
+
+  /** Returns the files of all attempts at a segment, apart from this one. */
+  public List<Path> otherParts(SnapshotId snapshot, SegmentFileName own) {
+    String prefix = partsOf(snapshot, own.segment());
+    return entries(prefix).stream()
+        .filter(part -> part.name().substring(prefix.length()).matches("a-[a-z0-9]{1,32}"))
+        .filter(part -> !part.name().equals(prefix + own.attempt()))
+        .map(Entry::path)
+        .toList();
+  }
+
+  /** Deletes the files of all attempts at a segment. Attempts that still run do not notice it. */
+  public void deleteParts(SnapshotId snapshot, int segment) {
+    entries(partsOf(snapshot, segment)).forEach(part -> delete(part.path()));
+  }
+
+  /** Deletes the files of all attempts at a snapshot. */
+  public void deleteParts(SnapshotId snapshot) {
+    entries(PART + snapshot + ".").forEach(part -> delete(part.path()));
+  }
+
+  private static String partsOf(SnapshotId snapshot, int segment) {
+    return PART + snapshot + "." + segment + ".";
+  }
+
+  /**
+   * Returns the name of a segment's patch.
+   *
+   * @param older the id of a snapshot of this region, or another word without a dot
+   */
+  public Path patch(SnapshotId newer, int segment, String older) {
+    return directory.resolve(PATCH + newer + "." + segment + "." + older);
+  }
+
+  /** Returns a new name for a patch that is being written. */
+  public Path draftOf(Path patch) throws IOException {
+    return directory().resolve(DRAFT + patch.getFileName() + "." + UUID.randomUUID());
+  }
+
+  /** Whether these bytes fit into the limit without a deletion. */
+  public boolean hasRoom(long bytes) {
+    List<Entry> all = patches();
+    return sum(all) + bytes <= limit(all);
+  }
+
+  /**
+   * Deletes the patches that were unused longest, until these bytes fit into the limit. False if
+   * they never do.
+   */
+  public boolean makeRoom(long bytes) {
+    List<Entry> all = patches();
+    long limit = limit(all);
+    if (bytes <= limit) {
+      deleteOldest(all, sum(all) + bytes - limit);
+    }
+    return bytes <= limit;
+  }
+
+  /** Deletes files until this many bytes are free above the disk's reserve, if that is possible. */
+  public void evictFor(long bytes) {
+    long lacking = bytes - freeBytes();
+    List<Entry> all = lacking > 0 ? entries("") : List.of();
+    // Evict only if that frees enough space. Otherwise all patches would be lost for nothing.
+    if (lacking <= sum(all)) {
+      deleteOldest(all, lacking);
+    }
+  }
+
+  /**
+   * Like {@link #evictFor(long)}, for a writer of unknown length. Fails if only the reserve is
+   * left.
+   */
+  public void requireRoom() throws IOException {
+    if (freeBytes() < WRITER_BYTES) {
+      // Evict patches before partial segments, or a copy on a small disk would lose its progress.
+      deleteOldest(entries(PATCH), WRITER_BYTES - freeBytes());
+      if (disk.allFreeBytes() + doubled.get() <= disk.reserveBytes()) {
+        evictFor(1);
+        disk.require();
+      }
+    }
+  }
+
+  /**
+   * Lets writers use the reserve while an attempt takes over a kept file, because a copy that fits
+   * must not fail by an interruption. Returns the action that ends this allowance. Empty if even
+   * the reserve is too small.
+   */
+  public Optional<Runnable> borrowReserve(long bytes) throws IOException {
+    if (disk.allFreeBytes() < doubled.get() + bytes) {
+      return Optional.empty();
+    }
+    doubled.addAndGet(bytes);
+    return Optional.of(() -> doubled.addAndGet(-bytes));
+  }
+
+  /** Returns the name in the store of the attempt that has left this file. */
+  public static SegmentFileName attemptOf(Path part, int segment) {
+    String name = String.valueOf(part.getFileName());
+    return new SegmentFileName(segment, new AttemptId(name.substring(name.lastIndexOf('.') + 1)));
+  }
+
+  /** Deletes all files that need this snapshot. */
+  public void deleteOf(SnapshotId snapshot) {
+    entries("").stream()
+        .filter(file -> file.snapshots().anyMatch(snapshot::equals))
+        .forEach(file -> delete(file.path()));
+  }
+
+  /** Deletes the files of snapshots that other agents have deleted, and those above the limit. */
+  public void sweep(SegmentStore store, Instant now) {
+    try {
+      // Listed first, so that the file of a new snapshot is not taken for that of a deleted one.
+      List<Entry> all = entries("");
+      if (!all.isEmpty()) {
+        sweep(all, Set.copyOf(store.snapshots()), now);
+      }
+    } catch (StoreException e) {
+      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("spare files are not swept now");
+    }
+  }
+
+  private void sweep(List<Entry> all, Set<SnapshotId> existing, Instant now) {
+    for (Entry file : all) {
+      boolean isStale =
+          (!file.name().startsWith(PATCH) || file.snapshots().count() == 1)
+              && file.usedAt().plus(UNFINISHED_AGE).isBefore(now);
+      if (isStale || !file.snapshots().allMatch(existing::contains)) {
+        delete(file.path());
+      }
+    }
+    var unused = makeRoom(0);
+  }
+
+  /**
+   * Lists the files that count against the size limit: patches, including unfinished ones. Partial
+   * segments do not count, because they become images.
+   */
+  private List<Entry> patches() {
+    return entries("").stream().filter(file -> !file.name().startsWith(PART)).toList();
+  }
+
+  private long limit(List<Entry> all) {
+    return Math.min(disk.totalBytes() / DISK_PARTS, (freeBytes() + sum(all)) / 2);
+  }
+
+  private long freeBytes() {
+    try {
+      return disk.freeBytes();
+    } catch (IOException e) {
+      LOGGER.atDebug().setCause(e).log("the free space is unknown");
+      return 0;
+    }
+  }
+
+  private static long sum(List<Entry> files) {
+    return files.stream().mapToLong(Entry::bytes).sum();
+  }
+
+  private static void deleteOldest(List<Entry> files, long bytes) {
+    long left = bytes;
+    for (Iterator<Entry> oldest = files.iterator(); left > 0 && oldest.hasNext(); ) {
+      Entry file = oldest.next();
+      delete(file.path());
+      left -= file.bytes();
+    }
+  }
+
+  /** Lists the files with this prefix, the least recently used first. */
+  private List<Entry> entries(String prefix) {
+    return Stream.ofNullable(
+            directory.toFile().listFiles((parent, name) -> name.startsWith(prefix)))
+        .flatMap(Stream::of)
+        .map(
+            file ->
+                new Entry(file.toPath(), file.length(), Instant.ofEpochMilli(file.lastModified())))
+        .sorted(Comparator.comparing(Entry::usedAt))
+        .toList();
+  }
+
+  /** Deletes one of the files. A failure is only logged, because the next sweep tries again. */
+  public static void delete(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", file.getFileName())
+          .setCause(e)
+          .log("a spare file cannot be deleted");
+    }
+  }
+}

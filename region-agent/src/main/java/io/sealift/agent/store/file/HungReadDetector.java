@@ -1,0 +1,161 @@
+package io.sealift.agent.store.file;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.model.FailureCode;
+import io.sealift.model.SnapshotId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ObjIntConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The reads of a store that have not returned yet. Java cannot end a thread that waits for a disk,
+ * so further reads of the same part of a snapshot are refused. A snapshot has two parts: its
+ * manifest, and all its segments.
+ *
+ * <p>A read that hangs while the store keeps answering a probe is damage. Safe for use by many
+ * threads.
+ */
+final class HungReadDetector {
+  private static final Logger LOGGER = LoggerFactory.getLogger(HungReadDetector.class);
+
+  /** With this many slow reads of one part, all further ones are refused. */
+  private static final int MOST_SLOW = 4;
+
+  /** Fails or hangs unless the store works. */
+  @FunctionalInterface
+  interface Probe {
+    void run() throws IOException, StoreException;
+  }
+
+  @FunctionalInterface
+  interface Read<T> {
+    T get() throws IOException;
+  }
+
+  private record SnapshotPart(SnapshotId snapshot, boolean isManifest) {}
+
+  /** A file of a snapshot. */
+  final class WatchedFile {
+    private final SnapshotPart part;
+    private final int segment;
+
+    private WatchedFile(SnapshotPart part, int segment) {
+      this.part = part;
+      this.segment = segment;
+    }
+
+    /** The file's name in messages. */
+    String name() {
+      return (part.isManifest() ? "the manifest" : "segment " + segment)
+          + " of snapshot "
+          + part.snapshot();
+    }
+
+    /**
+     * Runs an open or a read of the file.
+     *
+     * @throws StoreException with {@code SOURCE_CORRUPT} if an earlier read hangs in a store that
+     *     works, and with {@code STALLED} if several hang and the cause is not known
+     */
+    <T> T read(Read<T> read) throws IOException, StoreException {
+      @Nullable Refusal refusal = refusals.get(part);
+      if (refusal != null && flights.contains(refusal.flight())) {
+        throw new StoreException(
+            refusal.code(), "a read of %s does not return".formatted(refusal.flight().file.name()));
+      }
+      InFlightRead flight = new InFlightRead(this);
+      flights.add(flight);
+      try {
+        return read.get();
+      } finally {
+        flights.remove(flight);
+      }
+    }
+  }
+
+  /** One read. Only the watching thread uses its counters. */
+  private static final class InFlightRead {
+    final WatchedFile file;
+    long seconds;
+
+    /** The seconds in which the store answered, and this read did not. */
+    long secondsAlone;
+
+    InFlightRead(WatchedFile file) {
+      this.file = file;
+    }
+  }
+
+  private record Refusal(InFlightRead flight, FailureCode code) {}
+
+  private final Set<InFlightRead> flights = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean isProbing = new AtomicBoolean();
+  private final AtomicBoolean hasAnswered = new AtomicBoolean();
+  private volatile Map<SnapshotPart, Refusal> refusals = Map.of();
+
+  WatchedFile manifest(SnapshotId snapshot) {
+    return new WatchedFile(new SnapshotPart(snapshot, true), 0);
+  }
+
+  WatchedFile segment(SnapshotId snapshot, int segment) {
+    return new WatchedFile(new SnapshotPart(snapshot, false), segment);
+  }
+
+  /** See {@link FileStore#watch}. Counts calls, because the process may have been suspended. */
+  synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
+    // Declare damage before the attempt is given up, so that the next attempt does not hang too.
+    long damageSeconds = limit.toSeconds() / 2;
+    long slowSeconds = Math.max(2, limit.toSeconds() / 8);
+    boolean answered = hasAnswered.getAndSet(false);
+    boolean needsProbe = false;
+    Map<SnapshotPart, Integer> slow = new HashMap<>();
+    Map<SnapshotPart, Refusal> next = new HashMap<>();
+    List<WatchedFile> found = new ArrayList<>();
+    for (InFlightRead flight : flights) {
+      SnapshotPart part = flight.file.part;
+      flight.seconds++;
+      if (answered && flight.seconds > 2 && ++flight.secondsAlone == damageSeconds) {
+        found.add(flight.file);
+      }
+      if (flight.secondsAlone >= damageSeconds) {
+        next.put(part, new Refusal(flight, FailureCode.SOURCE_CORRUPT));
+        continue;
+      }
+      needsProbe |= flight.seconds >= 2;
+      if (flight.seconds >= slowSeconds && slow.merge(part, 1, Integer::sum) >= MOST_SLOW) {
+        next.putIfAbsent(part, new Refusal(flight, FailureCode.STALLED));
+      }
+    }
+    refusals = next;
+    for (WatchedFile file : found) {
+      LOGGER.atError().addKeyValue("file", file.name()).log("a read hangs in a store that works");
+      suspect.accept(file.part.snapshot(), file.segment);
+    }
+    if (needsProbe && isProbing.compareAndSet(false, true)) {
+      Thread thread = new Thread(() -> ask(probe), "store-probe");
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private void ask(Probe probe) {
+    try {
+      probe.run();
+      hasAnswered.set(true);
+    } catch (IOException | StoreException e) {
+      LOGGER.atDebug().setCause(e).log("the store failed a probe");
+    } finally {
+      isProbing.set(false);
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.StoreException;
+import io.sealift.agent.store.StoredFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
+
+/**
+ * Keeps the segments open that other regions are pulling in parts. Slow links ask for more than 100
+ * parts of a segment, and each would be a request to S3. Safe for use by many threads.
+ */
+final class BufferedObjectCache {
+  static final Duration IDLE = Duration.ofSeconds(20);
+
+  private final ScratchSpace space;
+  private final InstantSource clock;
+  private final Map<String, RefCountedObject> open = new HashMap<>();
+
+  BufferedObjectCache(ScratchSpace space, InstantSource clock) {
+    this.space = space;
+    this.clock = clock;
+  }
+
+  /**
+   * Returns the object, which the caller must close once. Empty without spare scratch space.
+   *
+   * @param whole requests all of the object, unless it is open already
+   */
+  Optional<StoredFile> open(String name, long bytes, LostObjectDetector.Read<StoredFile> whole)
+      throws StoreException {
+    Optional<StoredFile> known = join(name);
+    if (known.isPresent()) {
+      return known;
+    }
+    Optional<FileChannel> file = space.newSpareFile(bytes);
+    if (file.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          add(name, new RefCountedObject(new BufferedObject(whole.get(), file.get()))));
+    } catch (StoreException e) {
+      ScratchSpace.delete(file.get());
+      throw e;
+    }
+  }
+
+  private synchronized Optional<StoredFile> join(String name) {
+    return Optional.ofNullable(open.get(name))
+        .filter(shared -> !shared.object.hasFailed())
+        .map(RefCountedObject::use);
+  }
+
+  private StoredFile add(String name, RefCountedObject shared) {
+    StoredFile used = shared.use();
+    RefCountedObject replaced;
+    synchronized (this) {
+      replaced = open.put(name, shared);
+    }
+    if (replaced != null) {
+      replaced.close();
+    }
+    return used;
+  }
+
+  /** Later parts of the objects with this prefix come from the bucket again. */
+  void forget(String prefix) {
+    remove((name, shared) -> name.startsWith(prefix)).forEach(RefCountedObject::close);
+  }
+
+  void closeIdle() {
+    Instant limit = clock.instant().minus(IDLE);
+    remove((name, shared) -> shared.users.get() == 1 && !shared.usedAt.isAfter(limit))
+        .forEach(RefCountedObject::close);
+  }
+
+  private synchronized List<RefCountedObject> remove(BiPredicate<String, RefCountedObject> chosen) {
+    List<RefCountedObject> removed = new ArrayList<>();
+    open.entrySet()
+        .removeIf(
+            entry ->
+                chosen.test(entry.getKey(), entry.getValue()) && removed.add(entry.getValue()));
+    return removed;
+  }
+
+  /** Counts references, including that of the map. The last one closes the object. */
+  private final class RefCountedObject implements StoredFile {
+    private final BufferedObject object;
+    private final AtomicInteger users = new AtomicInteger(1);
+    private volatile Instant usedAt = clock.instant();
+
+    RefCountedObject(BufferedObject object) {
+      this.object = object;
+    }
+
+    StoredFile use() {
+      users.incrementAndGet();
+      return this;
+    }
+
+    @Override
+    public long lengthBytes() {
+      return object.lengthBytes();
+    }
+
+    @Override
+    public void read(ByteBuffer target, long position) throws StoreException {
+      object.read(target, position);
+    }
+
+    @Override
+    public void close() {
+      usedAt = clock.instant();
+      if (users.decrementAndGet() == 0) {
+        object.close();
+      }
+    }
+  }
+}

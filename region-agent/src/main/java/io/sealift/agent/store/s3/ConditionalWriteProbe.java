@@ -1,0 +1,104 @@
+package io.sealift.agent.store.s3;
+
+import io.sealift.agent.store.SharedFiles;
+import io.sealift.agent.store.StoreException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Tests whether a server supports conditional writes ({@code If-Match}, {@code If-None-Match}).
+ * Some servers ignore them and answer 200, and others check them before they take a lock.
+ */
+final class ConditionalWriteProbe {
+  /**
+   * The prefix of test objects, by which a sweep finds and deletes the test objects of killed
+   * agents.
+   */
+  private static final String PREFIX = "checks/sealift-";
+
+  /**
+   * The number of racing writers. It is small, because SeaweedFS lets each loser wait for a second.
+   */
+  private static final int WRITERS = 3;
+
+  private static final int MAX_TRIES = 5;
+  private static final int NOT_IMPLEMENTED = 501;
+
+  private final Bucket bucket;
+  private final String name = newTestObject();
+
+  private ConditionalWriteProbe(Bucket bucket) {
+    this.bucket = bucket;
+  }
+
+  /** Whether exactly one writer won each race. Fails if the bucket cannot be written. */
+  static boolean holds(Bucket bucket) throws StoreException {
+    ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
+    for (int tries = 1; ; tries++) {
+      try {
+        boolean holds = probe.run();
+        bucket.delete(probe.name);
+        return holds;
+      } catch (StoreException e) {
+        if (tries == MAX_TRIES || !(e.getCause() instanceof Bucket.LostResponseException)) {
+          throw e;
+        }
+        bucket.delete(probe.name);
+      }
+    }
+  }
+
+  private boolean run() throws StoreException {
+    ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+    try {
+      // The first race creates the object, and the second one replaces it.
+      for (int race = 0; race < 2; race++) {
+        if (winners(threads, bucket.read(name).map(SharedFiles.Content::version)) != 1) {
+          return false;
+        }
+      }
+      return true;
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof StoreException failure)) {
+        throw new IllegalStateException("cannot test the bucket", e);
+      }
+      if (Bucket.status(failure.getCause()) == NOT_IMPLEMENTED) {
+        return false;
+      }
+      throw failure;
+    } catch (InterruptedException e) {
+      throw StoreException.interrupted(e);
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  private int winners(ExecutorService threads, Optional<String> version)
+      throws InterruptedException, ExecutionException {
+    // Each writer sends random bytes, because equal bytes would have the same ETag.
+    Callable<Boolean> writer =
+        () ->
+            bucket.replace(
+                name, version, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
+    int winners = 0;
+    for (Future<Boolean> won : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
+      winners += won.get() ? 1 : 0;
+    }
+    return winners;
+  }
+
+  static String newTestObject() {
+    return PREFIX + UUID.randomUUID();
+  }
+
+  static boolean isTestObject(String name) {
+    return name.startsWith(PREFIX);
+  }
+}

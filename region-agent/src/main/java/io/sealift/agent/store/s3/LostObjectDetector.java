@@ -1,0 +1,83 @@
+package io.sealift.agent.store.s3;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.sealift.agent.store.StoreException;
+import io.sealift.model.FailureCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/**
+ * Tells a lost object from an outage. A server that has lost or archived an object answers with an
+ * error permanently, and works otherwise. Safe for use by many threads.
+ */
+final class LostObjectDetector {
+  /**
+   * Errors count as damage only after this time, because a node of the server may be restarting.
+   */
+  static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+  private static final int MAX_FAILURES = 10_000;
+
+  private record ObjectOffset(String name, long position) {}
+
+  private final BucketHealth.Requests trial;
+  private final InstantSource clock;
+  private final Cache<ObjectOffset, Instant> failingSince = bounded();
+  private final Cache<String, Boolean> lost = bounded();
+
+  /** A read of one object. */
+  @FunctionalInterface
+  interface Read<T> {
+    T get() throws StoreException;
+  }
+
+  /** {@code trial} succeeds if the server stores and returns another object. */
+  LostObjectDetector(BucketHealth.Requests trial, InstantSource clock) {
+    this.trial = trial;
+    this.clock = clock;
+  }
+
+  private static <K, V> Cache<K, V> bounded() {
+    return Caffeine.newBuilder()
+        .maximumSize(MAX_FAILURES)
+        .expireAfterAccess(TIMEOUT)
+        .executor(Runnable::run)
+        .build();
+  }
+
+  /**
+   * Runs the read. Fails with {@code SOURCE_CORRUPT} if it has failed for {@link #TIMEOUT} while
+   * the server otherwise works. {@code name} appears in error messages.
+   */
+  <T> T read(String name, long position, Read<T> read) throws StoreException {
+    ObjectOffset place = new ObjectOffset(name, position);
+    try {
+      T result = read.get();
+      failingSince.invalidate(place);
+      return result;
+    } catch (StoreException e) {
+      if (!e.code().isOutage()) {
+        throw e;
+      }
+      if (!BucketErrors.mayConcernOneObject(e) || !works()) {
+        failingSince.invalidate(place);
+        throw e;
+      }
+      Instant now = clock.instant();
+      boolean isLost =
+          lost.getIfPresent(name) != null
+              || failingSince.get(place, first -> now).plus(TIMEOUT).isBefore(now);
+      if (isLost) {
+        lost.put(name, true);
+      }
+      throw new StoreException(
+          isLost ? FailureCode.SOURCE_CORRUPT : e.code(), name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private boolean works() {
+    return BucketHealth.problemOf(trial).isEmpty();
+  }
+}

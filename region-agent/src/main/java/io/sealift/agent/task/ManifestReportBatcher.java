@@ -1,0 +1,85 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.FoundSnapshot;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.ManifestProblem;
+import io.sealift.protocol.message.ReportMessage.ManifestPage;
+import io.sealift.protocol.message.ReportMessage.ManifestsRead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Collects keys and manifests into messages, and sends each message when it is full. The manifests
+ * of a whole store do not fit into one message. Confined to the attempt's thread.
+ */
+final class ManifestReportBatcher {
+  // These limits keep a message under about 700 KiB: a key's description may have 24 KiB, a wrapped
+  // key 4 KiB, the list of segments 8 KiB, and a character of a catalogue entry 3 bytes.
+  private static final int MAX_CATALOG_CHARACTERS = 32_768;
+  private static final int MAX_KEYS = 8;
+  private static final int MAX_SNAPSHOTS = 24;
+
+  private final AttemptContext context;
+  private final List<KeyDescription> keys = new ArrayList<>();
+  private final List<FoundSnapshot> snapshots = new ArrayList<>();
+  private final List<ManifestProblem> problems = new ArrayList<>();
+
+  private Optional<SnapshotId> sent;
+  private Optional<SnapshotId> last;
+
+  /** Starts after the last snapshot that an earlier attempt has reported. */
+  ManifestReportBatcher(AttemptContext context, Optional<SnapshotId> after) {
+    this.context = context;
+    this.sent = after;
+    this.last = after;
+  }
+
+  void add(KeyDescription key) throws ReportFailedException {
+    keys.add(key);
+    if (keys.size() == MAX_KEYS) {
+      send();
+    }
+  }
+
+  void add(ManifestProblem problem) throws ReportFailedException {
+    problems.add(problem);
+    added(problem.snapshotId());
+  }
+
+  void add(FoundSnapshot found) throws ReportFailedException {
+    snapshots.add(found);
+    added(found.snapshotId());
+  }
+
+  private void added(SnapshotId snapshot) throws ReportFailedException {
+    last = Optional.of(snapshot);
+    int catalog = snapshots.stream().mapToInt(found -> found.catalog().value().length()).sum();
+    if (snapshots.size() + problems.size() >= MAX_SNAPSHOTS || catalog >= MAX_CATALOG_CHARACTERS) {
+      send();
+    }
+  }
+
+  /** Sends the rest, and returns the attempt's result. */
+  ManifestsRead end() throws ReportFailedException {
+    send();
+    return new ManifestsRead(context.head(), context.attempt(), context.agentId(), last);
+  }
+
+  /** Sends everything that was added since the last message. Sends nothing if that is empty. */
+  private void send() throws ReportFailedException {
+    if (keys.isEmpty() && snapshots.isEmpty() && problems.isEmpty()) {
+      return;
+    }
+    context.publish(
+        new ManifestPage(
+            context.head(), context.attempt(), context.agentId(), sent, keys, snapshots, problems));
+    sent = last;
+    keys.clear();
+    snapshots.clear();
+    problems.clear();
+  }
+}

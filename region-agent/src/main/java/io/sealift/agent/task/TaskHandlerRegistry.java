@@ -1,0 +1,43 @@
+package io.sealift.agent.task;
+
+import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.attempt.ReportFailedException;
+import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.protocol.message.TaskMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The kinds of tasks that an agent knows. Filled once, then safe for use by many threads. */
+public final class TaskHandlerRegistry implements Task<TaskMessage> {
+  private final Map<Class<?>, Task<TaskMessage>> kinds = new HashMap<>();
+
+  /**
+   * Adds a kind of task.
+   *
+   * @param work creates the handler for one attempt, from the audit context for its use of keys
+   */
+  public <T extends TaskMessage> TaskHandlerRegistry with(
+      Class<T> kind, Function<KeyAuditContext, Task<T>> work) {
+    kinds.put(
+        kind,
+        (context, task) ->
+            work.apply(KeyAuditContext.of(task).in(context.trace())).run(context, kind.cast(task)));
+    return this;
+  }
+
+  @Override
+  public AttemptReport run(AttemptContext context, TaskMessage task)
+      throws FailureException, ReportFailedException {
+    if (task instanceof TaskMessage.UnknownTask unknown) {
+      throw new FailureException(
+          FailureCode.NEEDS_UPGRADE,
+          "for this task, agent %s %s".formatted(context.agentId(), unknown.needs()));
+    }
+    return Objects.requireNonNull(kinds.get(task.getClass())).run(context, task);
+  }
+}

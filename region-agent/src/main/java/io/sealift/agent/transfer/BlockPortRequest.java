@@ -1,0 +1,83 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.StopSignal;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.http.BlockConnection;
+import io.sealift.net.http.ByteRange;
+import io.sealift.net.http.ResponseHead;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A signed request to one agent's block port. Trusts a refusal only if this agent signed it for
+ * this request: the port has no TLS, and a refusal can fail a copy permanently.
+ *
+ * @param signature the value of {@link SignedCall#HEADER}
+ */
+record BlockPortRequest(AgentRegistered source, SignedCall call, String signature) {
+  /** The head of the request. Takes the value of {@code Range}. */
+  String head(String range) {
+    return BlockConnection.head(
+        "GET",
+        call.path(),
+        source.blockEndpoint(),
+        "Authorization",
+        SignedCall.TICKET_SCHEME + call.ticket(),
+        SignedCall.HEADER,
+        signature,
+        "Range",
+        range);
+  }
+
+  /** Reads the head of the answer for this range. Returns the length of the whole file. */
+  long readPart(BlockConnection connection, ByteRange range, StopSignal stop)
+      throws FailureException {
+    ResponseHead response = connection.readHead(stop);
+    if (response.status() != 206) {
+      throw refused(connection, response, range.toString(), stop);
+    }
+    String contentRange = response.field("Content-Range");
+    String total = contentRange.replaceFirst(".*/", "");
+    long fileLength = total.matches("\\d{1,18}") ? Long.parseLong(total) : 0;
+    if (response.contentLength() != range.length()
+        || !contentRange.equals(range.contentRange(fileLength))) {
+      throw connection.failure("it answered with another range");
+    }
+    return fileLength;
+  }
+
+  private FailureException refused(
+      BlockConnection connection, ResponseHead response, String range, StopSignal stop)
+      throws FailureException {
+    long length = Math.max(0, Math.min(SignedCall.MAX_REASON_CHARS, response.contentLength()));
+    ByteBuffer body = ByteBuffer.allocate((int) length);
+    connection.readFully(body, stop);
+    String reason = SignedCall.reason(new String(body.array(), StandardCharsets.US_ASCII));
+    if (!AgentAuthenticator.verifies(
+        source,
+        call.refusal(signature, range, response.status(), reason),
+        response.field(SignedCall.REFUSAL_HEADER))) {
+      return connection.failure("the answer is not signed by agent " + source.agentId());
+    }
+    String message = "cannot pull from %s: %s".formatted(connection.endpoint(), reason);
+    if (response.status() == PatchPendingException.MAKING
+        || response.status() == PatchPendingException.NEEDS_SURVEY) {
+      return new PatchPendingException(response.status(), message);
+    }
+    return new FailureException(
+        switch (response.status()) {
+          case 401 -> FailureCode.TICKET_REFUSED;
+          case 404 -> FailureCode.SOURCE_GONE;
+          case 409 -> FailureCode.UNSUPPORTED;
+          case 422 -> FailureCode.SOURCE_CORRUPT;
+          case 424 -> FailureCode.KEY_SERVICE_UNAVAILABLE;
+          case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
+          case 502 -> FailureCode.STORE_UNAVAILABLE;
+          default -> FailureCode.SOURCE_UNREACHABLE;
+        },
+        message);
+  }
+}

@@ -1,0 +1,166 @@
+package io.sealift.agent.transfer;
+
+import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
+import io.sealift.model.RegionId;
+import io.sealift.model.StopSignal;
+import io.sealift.model.release.NewerReleaseException;
+import io.sealift.net.server.ConnectionGuard;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.PeerJson;
+import io.sealift.security.signature.Hashes;
+import io.sealift.security.ticket.TicketRefusedException;
+import io.sealift.security.ticket.TicketVerifier;
+import io.sealift.security.ticket.TransferTicket;
+import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Accepts requests that have a valid ticket for this region, and finds out which agent sent them.
+ * Safe for use by many threads.
+ */
+public record TicketAuthorizer(
+    RegionId region, TicketVerifier tickets, AgentAuthenticator agents, AgentSigner signer) {
+  /**
+   * Returns the request's ticket, which must be of this kind and for this region.
+   *
+   * @throws HttpRefusalException with 401 if the ticket is missing, invalid or for something else,
+   *     or {@link NewerReleaseException#HTTP_STATUS} if it needs a newer release
+   */
+  public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
+      throws HttpRefusalException {
+    try {
+      TransferTicket ticket = tickets.verify(text(request));
+      if (!kind.isInstance(ticket) || !ticket.region().equals(region)) {
+        throw new HttpRefusalException(401, "ticket is for something else");
+      }
+      ConnectionGuard.connectionOf(request).authenticated();
+      return kind.cast(ticket);
+    } catch (TicketRefusedException e) {
+      int status =
+          NewerReleaseException.in(e).isPresent() ? NewerReleaseException.HTTP_STATUS : 401;
+      throw new HttpRefusalException(status, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Reads a JSON body. A ticket for a body allows only the one with this hash.
+   *
+   * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link
+   *     NewerReleaseException#HTTP_STATUS} if the body needs a newer release
+   */
+  public static <T> T body(String sha256, byte[] body, Class<T> type) throws HttpRefusalException {
+    if (!sha256.equals(Hashes.sha256Hex(body))) {
+      throw new HttpRefusalException(401, "ticket is for something else");
+    }
+    try {
+      return PeerJson.read(body, type);
+    } catch (NewerReleaseException e) {
+      throw new HttpRefusalException(
+          NewerReleaseException.HTTP_STATUS, "the request " + e.getMessage());
+    } catch (IOException e) {
+      throw new HttpRefusalException(400, "the body is malformed");
+    }
+  }
+
+  /**
+   * Returns a signal that ends a transfer when its ticket becomes invalid. That takes at most a
+   * tenth of a second after the signer's key, or a right that the ticket needs, was withdrawn.
+   *
+   * @throws HttpRefusalException with status 401 if the request has no ticket
+   */
+  public StopSignal untilWithdrawn(HttpServerRequest request, TransferTicket ticket)
+      throws HttpRefusalException {
+    String text = text(request);
+    return () -> {
+      try {
+        tickets.requireNotWithdrawn(text, ticket);
+      } catch (TicketRefusedException e) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, String.valueOf(e.getMessage()), e);
+      }
+    };
+  }
+
+  /**
+   * Like {@link #untilWithdrawn}, but the signal also ends the work when the ticket expires.
+   *
+   * @throws HttpRefusalException with status 401 if the request has no ticket
+   */
+  public StopSignal untilExpiry(HttpServerRequest request, TransferTicket ticket)
+      throws HttpRefusalException {
+    String text = text(request);
+    StopSignal withdrawn = untilWithdrawn(request, ticket);
+    return () -> {
+      withdrawn.check();
+      if (tickets.timeOf(text).isAfter(ticket.expires())) {
+        throw new FailureException(FailureCode.TICKET_REFUSED, "ticket has expired");
+      }
+    };
+  }
+
+  /**
+   * Returns the agent that signed the request.
+   *
+   * @throws HttpRefusalException with 401 unless the signer is an agent of the region that the
+   *     ticket is for.
+   */
+  public AgentRegistered caller(HttpServerRequest request, RegionId target)
+      throws HttpRefusalException {
+    SignedCall call =
+        new SignedCall(request.method().name(), String.valueOf(request.path()), text(request));
+    try {
+      return agents.authenticate(header(request, SignedCall.HEADER), call, target);
+    } catch (TicketRefusedException e) {
+      throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Answers a request at the block port with a refusal, signed for the request as it arrived. */
+  public void refuse(HttpServerRequest request, HttpRefusalException refused) {
+    UnaryOperator<String> all = name -> String.join(",", request.headers().getAll(name));
+    String authorization = all.apply("Authorization");
+    SignedCall call =
+        new SignedCall(
+            request.method().name(),
+            request.uri(),
+            authorization.startsWith(SignedCall.TICKET_SCHEME)
+                ? authorization.substring(SignedCall.TICKET_SCHEME.length())
+                : "");
+    String reason = SignedCall.reason(refused.line());
+    byte[] text =
+        call.refusal(all.apply(SignedCall.HEADER), all.apply("Range"), refused.status(), reason);
+    request
+        .response()
+        .setStatusCode(refused.status())
+        .putHeader(SignedCall.REFUSAL_HEADER, signer.sign(text))
+        .end(reason + "\n");
+  }
+
+  /**
+   * Returns the request's ticket as text, without verifying it.
+   *
+   * @throws HttpRefusalException with 401 if the request has no ticket
+   */
+  public String text(HttpServerRequest request) throws HttpRefusalException {
+    String authorization = header(request, "Authorization");
+    if (!authorization.startsWith(SignedCall.TICKET_SCHEME)) {
+      throw new HttpRefusalException(401, "ticket is missing");
+    }
+    return authorization.substring(SignedCall.TICKET_SCHEME.length());
+  }
+
+  /**
+   * Returns the value of a header, or an empty text if there is none.
+   *
+   * @throws HttpRefusalException with 400 if the header appears twice
+   */
+  public static String header(HttpServerRequest request, String name) throws HttpRefusalException {
+    List<String> values = request.headers().getAll(name);
+    if (values.size() > 1) {
+      throw new HttpRefusalException(400, "header %s appears twice".formatted(name));
+    }
+    return values.isEmpty() ? "" : values.get(0);
+  }
+}

@@ -1,0 +1,24 @@
+package io.sealift.agent.server;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sealift.model.AccountId;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class UploadQuotaReservationsTest {
+  @Test
+  void unfinishedSegmentsMustFitIntoTheRestOfTheQuota() throws Exception {
+    AccountId greedy = new AccountId("greedy");
+    Optional<Long> room = Optional.of(100L);
+    UploadQuotaReservations bytes = new UploadQuotaReservations();
+    bytes.take(greedy, 64, room);
+    bytes.take(greedy, 36, room);
+    bytes.take(new AccountId("other"), 200, room);
+
+    assertThatThrownBy(() -> bytes.take(greedy, 1, room)).hasMessageContaining("quota");
+    bytes.free(greedy, 36);
+    assertThatCode(() -> bytes.take(greedy, 1, room)).doesNotThrowAnyException();
+  }
+}

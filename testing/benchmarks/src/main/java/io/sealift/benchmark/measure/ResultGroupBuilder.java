@@ -1,0 +1,126 @@
+package io.sealift.benchmark.measure;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+
+/** The results of a group, and the ratios between them that have goals. */
+public final class ResultGroupBuilder {
+  private final List<Outcome> outcomes;
+  private final List<Requirement> requirements = new ArrayList<>();
+
+  public ResultGroupBuilder(List<Outcome> outcomes) {
+    this.outcomes = new ArrayList<>(outcomes);
+  }
+
+  /** Adds the elapsed time of a case, divided by that of another one. */
+  public void toTime(String name, String other, Optional<Double> most) {
+    divide(name, other, SampleSeries::median, "x the time", most);
+  }
+
+  /** Adds the elapsed time of a case, divided by a calculated time with the name {@code other}. */
+  public void toSeconds(String name, String other, double seconds, double most) {
+    series(name)
+        .ifPresent(all -> add(name + " / " + other, all.median() / seconds, "x the time", most));
+  }
+
+  /** Adds the elapsed time for each byte of a case, divided by that of another one. */
+  public void toTimePerByte(String name, String other) {
+    divide(name, other, all -> 1 / all.rate(), "x the time for each byte", Optional.empty());
+  }
+
+  /**
+   * Like {@link #toTimePerByte}, for CPU time, which other work on the machine changes much less.
+   */
+  public void toProcessorTimePerByte(String name, String other) {
+    divide(
+        name,
+        other,
+        SampleSeries::cpuSecondsPerGib,
+        "x the processor time for each byte",
+        Optional.empty());
+  }
+
+  /** Adds the processor time of a case, divided by that of another one. */
+  public void toProcessorTime(String name, String other, double most) {
+    divide(name, other, SampleSeries::cpuSeconds, "x the processor time", Optional.of(most));
+  }
+
+  /** Adds the traffic of a case, divided by that of another one with the same disk. */
+  public void toTraffic(String name, String other, double most) {
+    divide(name, other, SampleSeries::sentShare, "x the traffic", Optional.of(most));
+  }
+
+  /** Adds the processor time of a case, divided by a lower bound in seconds per GiB. */
+  public void toFloor(String name, double floor, double most) {
+    series(name).ifPresent(all -> addToFloor(name, all.cpuSecondsPerGib() / floor, most));
+  }
+
+  /**
+   * Adds the CPU time of a case, less that of the case {@code fixed} with only the fixed costs,
+   * divided by a lower bound in seconds per GiB.
+   */
+  public void toFloor(String name, String fixed, double floor, double most) {
+    Optional<SampleSeries> all = series(name);
+    Optional<SampleSeries> start = series(fixed);
+    if (all.isPresent() && start.isPresent()) {
+      double share = 1 - start.get().cpuSeconds() / all.get().cpuSeconds();
+      addToFloor(name, share * all.get().cpuSecondsPerGib() / floor, most);
+    }
+  }
+
+  private void addToFloor(String name, double ratio, double most) {
+    add(name + " / floor", ratio, "x the processor time", most);
+  }
+
+  private void divide(
+      String name,
+      String other,
+      ToDoubleFunction<SampleSeries> value,
+      String unit,
+      Optional<Double> most) {
+    series(name)
+        .flatMap(
+            ours ->
+                series(other)
+                    .map(theirs -> value.applyAsDouble(ours) / value.applyAsDouble(theirs)))
+        .ifPresent(ratio -> add(name + " / " + other, ratio, unit, most));
+  }
+
+  /** Adds a value without a goal. */
+  public void add(String name, double value, String unit) {
+    outcomes.add(new Outcome.Value(name, value, unit));
+  }
+
+  /** Adds a value with an upper limit. */
+  public void add(String name, double value, String unit, double most) {
+    add(name, value, unit, Optional.of(most));
+  }
+
+  private void add(String name, double value, String unit, Optional<Double> most) {
+    add(name, value, unit);
+    most.ifPresent(limit -> require(new Requirement.Limit(name, true, limit)));
+  }
+
+  public void require(Requirement requirement) {
+    requirements.add(requirement);
+  }
+
+  /** Returns these results, but without their goals unless the goals apply to this run. */
+  public ResultGroupBuilder judgedIf(boolean goalsApply) {
+    return goalsApply ? this : new ResultGroupBuilder(outcomes);
+  }
+
+  /** Reports the group, unless it has no cases. */
+  public void report(String title, Consumer<ResultGroup> done) {
+    if (!outcomes.isEmpty()) {
+      done.accept(new ResultGroup(title, outcomes, requirements));
+    }
+  }
+
+  private Optional<SampleSeries> series(String name) {
+    return SampleSeries.find(outcomes, name);
+  }
+}

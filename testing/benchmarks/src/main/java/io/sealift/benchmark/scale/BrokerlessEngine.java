@@ -1,0 +1,115 @@
+package io.sealift.benchmark.scale;
+
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.decision.JobDecider;
+import io.sealift.coordinator.decision.batch.Changes;
+import io.sealift.coordinator.decision.batch.EnginePolicy;
+import io.sealift.coordinator.decision.message.TaskMessageFactory;
+import io.sealift.coordinator.decision.message.TaskTickets;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.Entity;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.AccountId;
+import io.sealift.model.IdSource;
+import io.sealift.model.RandomIdSource;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.JobEventMessage;
+import io.sealift.protocol.message.JsonMessageCodec;
+import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.StrictJson;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.security.ticket.TextSigner;
+import io.sealift.security.ticket.TicketSigner;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides like the engine, and writes the same messages and journal records, but to no broker. Time
+ * passes only when the caller says so. Confined to one thread.
+ */
+final class BrokerlessEngine {
+  private static final TextSigner ENTRIES = new TextSigner(List.of(new byte[32]));
+
+  private static final Duration COMMAND = Duration.ofMillis(1);
+
+  final ClusterState state = new ClusterState();
+  private final IdSource ids = new RandomIdSource();
+  private final TicketSigner signer = new TicketSigner("bench");
+  private final JsonMessageCodec<Entity> entities = JsonMessageCodec.of(Entity.class);
+  private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
+  private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
+  private final JobDecider decider;
+  private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+
+  BrokerlessEngine(EnginePolicy policy) {
+    this.decider = new JobDecider(policy, ids, ENTRIES.verifier());
+    decider.ownershipClaimed(new Changes(state, now), now);
+  }
+
+  Instant now() {
+    return now;
+  }
+
+  String newId() {
+    return ids.next();
+  }
+
+  void pass(Duration time) {
+    now = now.plus(time);
+  }
+
+  void heard(AgentRegistered agent) {
+    decider.agentRegistered(agent, now);
+  }
+
+  /** Decides a command that must succeed, and returns its subject. */
+  String command(AccountId account, Command command, List<TaskMessage> published)
+      throws IOException {
+    pass(COMMAND);
+    CommandMessage message =
+        new CommandMessage("c-" + ids.next(), account, command, Optional.empty());
+    Changes changes = new Changes(state, now);
+    decider.command(changes, message, now);
+    published.addAll(written(changes));
+    CommandOutcome outcome =
+        state
+            .find(CommandOutcome.class, CommandOutcome.key(message.commandId()))
+            .orElseThrow(() -> new IOException("no outcome of " + message.commandId()));
+    return outcome
+        .subject()
+        .orElseThrow(() -> new IOException("a command was refused: " + outcome.refusal()));
+  }
+
+  /** Decides a batch of reports, and everything that is due. Returns the tasks to publish. */
+  List<TaskMessage> step(List<byte[]> batch) throws IOException {
+    Changes changes = new Changes(state, now);
+    for (byte[] report : batch) {
+      try {
+        decider.report(changes, reports.decode(report), now);
+      } catch (MessageFormatException e) {
+        throw new IOException(e);
+      }
+    }
+    return written(changes);
+  }
+
+  private List<TaskMessage> written(Changes changes) throws IOException {
+    decider.advance(changes, now);
+    changes.records().values().forEach(record -> record.ifPresent(entities::encode));
+    TaskTickets tickets = new TaskTickets(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
+    TaskMessageFactory writer = new TaskMessageFactory(state, tickets, ENTRIES);
+    List<TaskMessage> published = new ArrayList<>();
+    changes.tasks().forEach(task -> writer.of(task).ifPresent(published::add));
+    published.forEach(tasks::encode);
+    for (JobEventMessage event : changes.events()) {
+      StrictJson.mapper().writeValueAsBytes(event);
+    }
+    return published;
+  }
+}

@@ -1,0 +1,107 @@
+package io.sealift.benchmark.scale;
+
+import io.sealift.model.AgentId;
+import io.sealift.model.AttemptId;
+import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
+import io.sealift.model.StoreId;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.CommittedSnapshot;
+import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.KeyProtection;
+import io.sealift.protocol.message.PreparedSnapshot;
+import io.sealift.protocol.message.ReportMessage;
+import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SnapshotCommit;
+import io.sealift.protocol.message.StoreIdentity;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.TaskMessage;
+import io.sealift.protocol.message.WrappedKey;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Agents that do nothing, and report at once that it is done. */
+final class StubAgents {
+  private static final String HASH = "ab".repeat(32);
+  private static final long SEGMENT_BYTES = 64L << 20;
+  private int attempts;
+
+  static AgentRegistered registration(
+      AgentId agent, RegionId region, int slots, int freeSlots, Instant now) {
+    return new AgentRegistered(
+        agent,
+        region,
+        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),
+        ProgramRelease.CURRENT,
+        new Endpoint("127.0.0.1", 7001),
+        new Endpoint("127.0.0.1", 7002),
+        Optional.empty(),
+        HASH,
+        "Z3JhbnQ=",
+        "c2lnbg==",
+        slots,
+        freeSlots,
+        false,
+        1L << 40,
+        1L << 41,
+        "native",
+        1_000_000,
+        StoreStatus.directory("/store"),
+        KeyProtection.DEFAULT,
+        now,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  AttemptId attempt() {
+    return new AttemptId(AttemptId.PREFIX + "%020d".formatted(++attempts));
+  }
+
+  /** A segment full of data. */
+  SegmentReceipt receipt(int segment, AttemptId attempt) {
+    return new SegmentReceipt(segment, attempt, 1, SEGMENT_BYTES, SEGMENT_BYTES + 4096, HASH);
+  }
+
+  private CommittedSnapshot committed(SnapshotCommit commit) {
+    return CommittedSnapshot.of(
+        commit.plan().snapshotId(),
+        commit.plan().geometry(),
+        commit.segments().stream().map(file -> receipt(file.segment(), file.attempt())).toList(),
+        HASH,
+        4096);
+  }
+
+  /** Returns the report of a successful attempt. */
+  ReportMessage perform(TaskMessage task, AgentId agent) {
+    AttemptId attempt = attempt();
+    if (task instanceof TaskMessage.PrepareTarget prepare) {
+      return new ReportMessage.TargetPrepared(
+          task.head(),
+          attempt,
+          agent,
+          prepare.snapshots().stream()
+              .map(
+                  plan ->
+                      new PreparedSnapshot(
+                          plan.snapshotId(),
+                          new SealId(SealId.PREFIX + "%020d".formatted(++attempts)),
+                          new WrappedKey(new KeyId(KeyId.PREFIX + "bench"), 1, HASH)))
+              .toList());
+    }
+    if (task instanceof TaskMessage.CopySegment copy) {
+      return new ReportMessage.SegmentSealed(
+          task.head(),
+          attempt,
+          agent,
+          copy.snapshot().snapshotId(),
+          receipt(copy.segment(), attempt));
+    }
+    if (task instanceof TaskMessage.CommitTarget commit) {
+      return new ReportMessage.TargetCommitted(
+          task.head(), attempt, agent, commit.snapshots().stream().map(this::committed).toList());
+    }
+    throw new IllegalStateException("unexpected task: " + task);
+  }
+}
