@@ -86,7 +86,7 @@ record SampleResponses(String agent, String certificateSha256) {
       return switch (((Class<?>) container.getRawType()).getSimpleName()) {
         case "List" -> field.equals("sealedSegments") ? List.of() : List.of(sample(content, field));
         case "Map" -> Map.of();
-        case "Open" -> sample(content, field);
+        case "OpenEnum" -> sample(content, field);
         default ->
             field.matches("name|version|imageId|jobId|digest|transfer")
                 ? sample(content, field)

@@ -42,9 +42,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Signed calls of the coordinator's REST API. While the coordinator is away, calls that can be
- * repeated safely are repeated, up to the client's timeout. The others are made once. Safe for use
- * by many threads.
+ * Sends signed requests to the coordinator's REST API. During an outage, it retries idempotent
+ * calls up to the client's timeout, and makes other calls only once. Thread-safe.
  */
 public final class ApiClient {
   private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
@@ -134,10 +133,7 @@ public final class ApiClient {
     return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
   }
 
-  /**
-   * The same client, but it sends nothing while its cluster is stopped: a stranger may listen at
-   * the address.
-   */
+  /** Returns a copy that sends nothing to a stopped cluster, whose port a stranger may hold. */
   public ApiClient unless(BooleanSupplier stopped) {
     return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
   }

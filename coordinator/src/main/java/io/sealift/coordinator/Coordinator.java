@@ -252,12 +252,7 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /**
-   * Like {@link #start(CoordinatorSettings, Telemetry)}, but reports each reason to wait for Kafka
-   * to {@code waits}, and adds the machine's files to backups.
-   *
-   * @throws TimeoutException if Kafka delivers nothing of the journal for five minutes
-   */
+  /** Like the other overload. Reports why it waits for Kafka, and backs up the machine's files. */
   public static Coordinator start(
       CoordinatorSettings settings,
       Telemetry telemetry,

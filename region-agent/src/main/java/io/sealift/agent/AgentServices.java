@@ -247,11 +247,7 @@ final class AgentServices implements AutoCloseable {
         telemetry.registry());
   }
 
-  /**
-   * Starts the periodic sweep and the store check.
-   *
-   * @param storeLost called when the directory no longer holds the store that was opened
-   */
+  /** Starts the periodic sweep and store check. Calls {@code storeLost} if the store is gone. */
   void startHousekeeping(Runnable storeLost) {
     housekeeping.repeat("sweep", settings.limits().sweepPeriod(), this::sweep);
     housekeeping.repeat(

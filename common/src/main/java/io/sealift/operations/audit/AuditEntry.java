@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AuditEntry(
-    Actor who,
+    Who who,
     What what,
     List<UsedKey> keys,
     Outcome outcome,
@@ -44,7 +44,7 @@ public record AuditEntry(
    * @param address where the request came from
    */
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
-  public record Actor(
+  public record Who(
       Optional<String> account,
       Optional<String> role,
       Optional<String> accessKeyId,
@@ -63,8 +63,8 @@ public record AuditEntry(
     }
 
     /** Returns a client of which only the account is known. */
-    public static Actor of(Optional<String> account) {
-      return new Actor(account, Optional.empty(), Optional.empty(), Optional.empty());
+    public static Who of(Optional<String> account) {
+      return new Who(account, Optional.empty(), Optional.empty(), Optional.empty());
     }
   }
 

@@ -1,8 +1,8 @@
 package io.sealift.operations.audit;
 
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,16 +55,16 @@ final class AuditRateLimiter {
     }
   }
 
-  private record Summary(Actor who, String action, Outcome outcome) {
-    private static final Actor OTHERS =
-        new Actor(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
+  private record Summary(Who who, String action, Outcome outcome) {
+    private static final Who OTHERS =
+        new Who(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
 
     /** Omits the name of a refused action, because the client chose this text. */
     static Summary of(AuditEntry entry) {
-      Actor who = entry.who();
+      Who who = entry.who();
       Optional<String> address = who.account().isPresent() ? Optional.empty() : who.address();
       return new Summary(
-          new Actor(
+          new Who(
               who.account(),
               Optional.empty(),
               who.account().isPresent() ? who.accessKeyId() : Optional.empty(),
@@ -107,7 +107,7 @@ final class AuditRateLimiter {
     return false;
   }
 
-  private boolean spend(Spender spender, Actor who) {
+  private boolean spend(Spender spender, Who who) {
     boolean isReserved =
         who.account().isPresent()
             && who.accessKeyId().isPresent()

@@ -3,9 +3,9 @@ package io.sealift.operations.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ class AuditRateLimiterTest {
   private static AuditEntry entry(
       Optional<String> account, String address, Outcome outcome, String code) {
     return new AuditEntry(
-        new Actor(account, Optional.empty(), Optional.empty(), Optional.of(address)),
+        new Who(account, Optional.empty(), Optional.empty(), Optional.of(address)),
         What.of("POST /v1/tokens"),
         List.of(),
         outcome,
@@ -121,7 +121,7 @@ class AuditRateLimiterTest {
 
   private static AuditEntry ofKey(String key) {
     return new AuditEntry(
-        new Actor(Optional.of("shops"), Optional.empty(), Optional.of(key), Optional.empty()),
+        new Who(Optional.of("shops"), Optional.empty(), Optional.of(key), Optional.empty()),
         What.of("POST /v1/tokens"),
         List.of(),
         Outcome.ACCEPTED,

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.UsedKey;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditReader.Question;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.runtime.config.ByteSize;
@@ -46,7 +46,7 @@ class AuditTrailTest {
 
   private static AuditEntry entry(List<String> resources, Outcome outcome) {
     return new AuditEntry(
-        new Actor(
+        new Who(
             Optional.of("acme"),
             Optional.of("OPERATOR"),
             Optional.of("ak-1"),

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import io.sealift.operations.audit.AuditEntry;
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
@@ -148,10 +148,10 @@ public final class RequestAudit {
   private AuditEntry entry(Outcome outcome, Optional<String> code) {
     versions.ifPresent(all -> all.forEach(things::add));
     return new AuditEntry(
-        new Actor(
+        new Who(
             account,
             role,
-            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Actor::claim),
+            account.isPresent() ? accessKeyId : accessKeyId.map(AuditEntry.Who::claim),
             address),
         new What(
             action,

@@ -360,17 +360,14 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
     Optional<String> ofRule = blocked.map(Blocked::reason);
     ClusterState state = named.state();
     ImageJson shown = catalog.image(state, named.viewer(), image.imageId(), now).orElseThrow();
+    Optional<TargetId> targetId = shown.jobId().map(job -> new TargetId(job, image.region()));
     Optional<String> reason =
-        (image.status() == ImageStatus.AVAILABLE
-                ? shown.statusReason().or(() -> ofRule)
-                : ofRule.or(shown::statusReason))
-            .or(
-                () ->
-                    shown
-                        .jobId()
-                        .filter(job -> !image.isFinished())
-                        .flatMap(
-                            job -> jobs.problem(state, new TargetId(job, image.region()), now)));
+        image.status() == ImageStatus.AVAILABLE
+            ? shown.statusReason().or(() -> ofRule)
+            : ofRule.or(shown::statusReason);
+    if (reason.isEmpty() && !image.isFinished()) {
+      reason = targetId.flatMap(id -> jobs.problem(state, id, now));
+    }
     List<Snapshot> disks = image.disks(state).toList();
     long plainBytes =
         disks.stream()
@@ -385,10 +382,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
             || disks.stream().anyMatch(disk -> disk.base().isPresent())
             || state.job(image.jobId()).isPresent();
     Optional<TargetCopy> paused =
-        shown
-            .jobId()
-            .flatMap(job -> state.target(new TargetId(job, image.region())))
-            .filter(target -> target.state() instanceof TargetState.Paused);
+        targetId.flatMap(state::target).filter(copy -> copy.state() instanceof TargetState.Paused);
     return new VersionCopy(
         image.region(),
         shown.status(),

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.coordinator.api.ApiFixture.Reply;
 import io.sealift.operations.audit.AuditEntry;
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.UsedKey;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditSettings;
 import io.sealift.operations.audit.AuditTrail;
 import java.nio.file.Files;
@@ -60,7 +60,7 @@ final class AuditRouteTest {
 
   private static AuditEntry entry(String account, String action, String keyId, Outcome outcome) {
     return new AuditEntry(
-        new Actor(
+        new Who(
             Optional.of(account),
             Optional.of("OPERATOR"),
             Optional.of("ak-" + account),

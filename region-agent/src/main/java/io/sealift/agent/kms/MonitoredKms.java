@@ -11,10 +11,10 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.operations.audit.AuditEntry;
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.UsedKey;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.TaskMessage;
@@ -231,7 +231,7 @@ public final class MonitoredKms implements Kms {
   private void record(KeyUsage use, String keyId, Outcome outcome, Optional<String> code) {
     trail.record(
         new AuditEntry(
-            Actor.of(use.account().map(AccountId::value)),
+            Who.of(use.account().map(AccountId::value)),
             new What(
                 "key:" + use.action(),
                 Optional.of(work.purpose()),

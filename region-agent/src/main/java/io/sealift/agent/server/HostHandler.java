@@ -18,9 +18,9 @@ import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.operations.audit.AuditEntry;
-import io.sealift.operations.audit.AuditEntry.Actor;
 import io.sealift.operations.audit.AuditEntry.Outcome;
 import io.sealift.operations.audit.AuditEntry.What;
+import io.sealift.operations.audit.AuditEntry.Who;
 import io.sealift.operations.audit.AuditEntryWhatBuilder;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.api.ApiRoute;
@@ -226,13 +226,13 @@ public final class HostHandler {
     }
 
     void record(Outcome outcome, Optional<String> code) {
-      Actor who =
-          new Actor(
+      Who who =
+          new Who(
               caller.map(key -> key.account().value()),
               Optional.empty(),
               caller
                   .map(HostAccessKey::accessKeyId)
-                  .or(() -> proof.map(HostProof::accessKeyId).map(Actor::claim)),
+                  .or(() -> proof.map(HostProof::accessKeyId).map(Who::claim)),
               address());
       What what =
           AuditEntryWhatBuilder.builder()

@@ -84,7 +84,7 @@ final class Schemas {
     TypeElement element = (TypeElement) ((DeclaredType) type).asElement();
     List<? extends TypeMirror> parts = ((DeclaredType) type).getTypeArguments();
     return switch (element.getSimpleName().toString()) {
-      case "Optional", "Open" -> of(parts.get(0));
+      case "Optional", "OpenEnum" -> of(parts.get(0));
       case "List" -> schema.put("type", "array").set("items", of(parts.get(0)));
       case "Map" -> schema.put("type", "object").set("additionalProperties", of(parts.get(1)));
       case "String", "ReleaseNumber" -> schema.put("type", "string");

@@ -28,7 +28,7 @@ final class PackageList {
   }
 
   private static String summary(Path info) throws IOException {
-    String text = Files.readString(info).replaceAll("\\s*(/\\*\\*|\n \\*)\\s*", " ");
+    String text = Files.readString(info).substring("/**".length()).replace("\n *", "");
     return text.substring(0, text.indexOf(". "))
         .replaceAll("\\{@\\w+ (?:io\\.sealift[a-z.]*\\.)?([^}]*)}", "`$1`")
         .strip();
