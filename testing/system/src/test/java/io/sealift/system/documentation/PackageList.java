@@ -28,7 +28,7 @@ final class PackageList {
   }
 
   private static String summary(Path info) throws IOException {
-    String text = Files.readString(info).substring("/**".length()).replace("\n *", "");
+    String text = Files.readString(info).substring("/**".length()).replaceAll("\n \\* ?", " ");
     return text.substring(0, text.indexOf(". "))
         .replaceAll("\\{@\\w+ (?:io\\.sealift[a-z.]*\\.)?([^}]*)}", "`$1`")
         .strip();
