@@ -32,9 +32,7 @@ final class BillOfMaterials {
   }
 
   /**
-   * Rewrites BOM. {@code libraries LIST BOM DIRECTORY} checks the jars of the directory and sets
-   * their licences. {@code runtime LIST BOM} adds the Java that runs this class, because downloads
-   * and container images each have their own.
+   * Rewrites the bill of materials (BOM) from the third-party list (LIST). The arguments {@code libraries LIST BOM DIRECTORY} check the directory's jars and set their licences. The arguments {@code runtime LIST BOM} add the Java runtime that runs this class, because downloads and container images bundle different runtimes.
    */
   public static void main(String[] arguments) throws IOException {
     boolean isRuntime = arguments[0].equals("runtime");
@@ -47,7 +45,7 @@ final class BillOfMaterials {
         new BillOfMaterials(
             ThirdPartyList.parse(Files.readString(Path.of(arguments[1]))),
             new ObjectMapper().readTree(Files.readString(file)));
-    // After a failure, no unchecked file may be left to pack.
+    // Delete bom.json first, so that a failed check leaves no unchecked file to be packaged.
     Files.delete(file);
     if (isRuntime) {
       bill.addRuntime();

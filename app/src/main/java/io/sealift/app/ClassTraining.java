@@ -36,9 +36,7 @@ import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 
 /**
- * Loads the classes that everyday commands need. The launcher has Java archive them, so that
- * commands start faster. The commands talk to a coordinator in this process that knows one image.
- * Its agent refuses every transfer after the TLS handshake.
+ * The training run for class data sharing (CDS): it runs everyday commands, so that the JVM can archive the classes they load and later start faster. The commands talk to a fake coordinator and a fake agent in this process. The fake agent refuses every transfer after the TLS handshake.
  */
 final class ClassTraining {
 

@@ -61,7 +61,7 @@ record SampleResponses(String agent, String certificateSha256) {
   private static final DiskDigest NO_DIGEST = DiskDigest.of(new byte[32]);
 
   /**
-   * The enum values for sample responses: they end a watch, start an upload and let status succeed.
+   * The enum values that sample responses prefer. With these values, {@code job watch} ends, {@code image import} starts its upload, and {@code status} succeeds.
    */
   private static final List<Enum<?>> PREFERRED =
       List.of(

@@ -1,5 +1,5 @@
 /**
- * The program's start. It adds the commands that set up and run sites to those of the command line.
+ * The entry point of {@code sealift}. It combines the client commands of the {@code cli} module with the commands that set up and run sites.
  */
 @NullMarked
 package io.sealift.app;

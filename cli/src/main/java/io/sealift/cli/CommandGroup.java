@@ -26,14 +26,14 @@ public final class CommandGroup {
   /**
    * Adds a subcommand: a group, or an object that picocli takes as a command.
    *
-   * @param description only for a class that serves several commands, and so has none itself
+   * @param description the subcommand's help text; needed only if its class implements several commands, and so has no help text in its annotation
    */
   public void add(String command, Supplier<?> create, String... description) {
     commands.put(command, new Entry(create, List.of(description)));
   }
 
   /**
-   * Creates the group.
+   * Builds the picocli command for this group, with its subcommands.
    *
    * @param words the arguments after the group's name; if the first names a subcommand, only that
    *     one is created

@@ -54,14 +54,14 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** All commands, assembled by hand. A run creates only the commands that it needs. */
+/** Builds the picocli tree of all {@code sealift} commands. A run creates only the commands that it needs. */
 public final class CommandTree {
   private static final String PROGRAM = "sealift";
 
-  /** Environment: how the user calls the program, so that printed command lines work. */
+  /** The environment variable with the name or path by which the user has started the program. Suggested command lines begin with it. */
   private static final String CALLED_AS = "SEALIFT_COMMAND";
 
-  /** Environment: the commands that the launcher of a source tree adds, as text for the help. */
+  /** The environment variable with help text for the extra commands that the launcher script offers in a source checkout. */
   private static final String SOURCE_COMMANDS = "SEALIFT_SOURCE_COMMANDS";
 
   /** Commands that describe other commands, and so need the whole tree. */
@@ -94,7 +94,7 @@ public final class CommandTree {
     this(environment, input, siteCommands, SnapshotGeometry::ofSize);
   }
 
-  /** Tests use small blocks, so that a small file has several segments. */
+  /** Creates the tree with a custom function from a disk's size to its block and segment sizes. Tests use small blocks, so that a small file has several segments. */
   CommandTree(
       Map<String, String> environment,
       InputStream input,
@@ -122,7 +122,7 @@ public final class CommandTree {
     addAccountOptions(root);
     CommandHelp.complete(root, GROUPS, environment.getOrDefault(SOURCE_COMMANDS, ""));
     CommandErrorHandler failures = new CommandErrorHandler();
-    // Otherwise a file named @x, found by a wildcard, could add options.
+    // Disable picocli's argument files: a shell wildcard that matches a file named @x could inject options.
     root.setExpandAtFiles(false);
     root.setExecutionExceptionHandler(failures);
     root.setParameterExceptionHandler(failures);

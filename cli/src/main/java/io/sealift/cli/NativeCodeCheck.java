@@ -33,7 +33,7 @@ public record NativeCodeCheck(Path directory, CommandLine.IExecutionStrategy nex
           "serve",
           "disk");
 
-  /** The free space to require. It exceeds the total size of the unpacked native libraries. */
+  /** The free space that the temporary directory must have. It exceeds the total size of the unpacked native libraries. */
   private static final int ROOM_BYTES = 4 << 20;
 
   @Override

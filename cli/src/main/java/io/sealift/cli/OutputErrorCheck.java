@@ -22,14 +22,14 @@ final class OutputErrorCheck implements CommandLine.IExecutionStrategy {
       return exitCode;
     }
     String reason = reason();
-    if (!reason.equals("Broken pipe")) { // "| head" closes the pipe when it has enough.
+    if (!reason.equals("Broken pipe")) { // A broken pipe is normal with "| head".
       CommandErrorHandler.print(
           root.getErr(), "done, but the result is lost: cannot write it: " + reason);
     }
     return ExitCode.FAILED.value();
   }
 
-  /** Only another write shows why standard output fails. */
+  /** Finds out why standard output fails, by writing to it again. The first error was swallowed. */
   private static String reason() {
     try {
       // Not closed: the process still owns standard output.

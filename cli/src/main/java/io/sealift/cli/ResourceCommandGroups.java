@@ -42,7 +42,7 @@ import java.util.function.LongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The commands about images, disks, jobs, snapshots and keys, and all lists. */
+/** Creates the command groups for images, disks, jobs, operations, snapshots and keys, and the generic {@code list} commands. */
 record ResourceCommandGroups(LongFunction<SnapshotGeometry> geometry) {
 
   CommandGroup image() {

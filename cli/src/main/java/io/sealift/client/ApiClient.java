@@ -76,7 +76,7 @@ public final class ApiClient {
   }
 
   /**
-   * Creates a client for people who wait. Until a coordinator has answered once, a call ends within
+   * Creates an interactive client. Until a coordinator has answered once, a call ends within
    * 4 seconds with {@link NoCoordinatorException}.
    *
    * @param notes receives a line when the coordinator goes away, and one when it is back
@@ -128,12 +128,12 @@ public final class ApiClient {
     this.outage = outage;
   }
 
-  /** The same client with a longer timeout, for running work that survives a restart. */
+  /** Returns a copy with a longer retry timeout, for work that outlasts a coordinator restart. */
   public ApiClient withTimeout(Duration longer) {
     return new ApiClient(settings, trust, longer, outage, proxies, isStopped);
   }
 
-  /** Returns a copy that sends nothing to a stopped cluster, whose port a stranger may hold. */
+  /** Returns a copy that sends nothing while the cluster is stopped: its port may be hijacked. */
   public ApiClient unless(BooleanSupplier stopped) {
     return new ApiClient(settings, trust, timeout, outage, proxies, stopped);
   }
@@ -149,7 +149,7 @@ public final class ApiClient {
 
   public HttpTarget server() throws IOException {
     HttpTarget server = HttpTarget.of(endpoint(), trust, proxies);
-    // Fall back to this machine only if a certificate check proves that it is the server.
+    // Allow a fallback to this machine's address only if TLS verifies the server's identity.
     return settings.hasAuthorities() ? server.orThisMachine() : server;
   }
 
@@ -161,7 +161,7 @@ public final class ApiClient {
     return settings.accessKey();
   }
 
-  /** Calls a route that needs no request. */
+  /** Calls an API route that takes no request body or query. */
   public <A> A call(ApiRoute<?, A> route) throws IOException, InterruptedException {
     return send(route, Map.of());
   }
@@ -182,7 +182,7 @@ public final class ApiClient {
     return decode(route, once(route, Map.of(), limit));
   }
 
-  /** Like {@link #callWithin(Duration, ApiRoute)}, for a route with a request. */
+  /** Sends the request to the route once, without retries, and gives up after {@code limit}. */
   public <Q, A> A callWithin(Duration limit, ApiRoute<Q, A> route, Q request)
       throws IOException, InterruptedException {
     return decode(route, once(route, request, limit));
@@ -214,7 +214,7 @@ public final class ApiClient {
         outage.ended(settings.endpoint());
         return answer;
       } catch (IOException e) {
-        // A coordinator that refuses for lack of Kafka may be just starting.
+        // At first contact, briefly retry "Kafka is unavailable": the coordinator may be starting.
         boolean away =
             e instanceof RestFailure refusal
                 ? passing(refusal, attempt)
@@ -232,8 +232,8 @@ public final class ApiClient {
     }
   }
 
-  // HttpCall sends requests again when their connection breaks, with the same nonce. That can
-  // cause one refused signature.
+  // Whether a refusal is transient. A first 401 counts: after a broken connection, HttpCall resends
+  // the request with the same nonce, which the coordinator rejects as a replay.
   private static boolean passing(RestFailure refusal, int attempt) {
     return refusal.status() == SERVICE_UNAVAILABLE
         || (refusal.status() == UNAUTHORIZED && attempt == 1);
@@ -290,7 +290,7 @@ public final class ApiClient {
     RestFailure refusal = refusal(answer.status(), answer.body());
     if (!refusal.isOutage()) {
       outage.reached();
-      // The nonce is new, so HttpCall has sent the request twice, and the first answer was lost.
+      // NONCE_USED for our fresh nonce means that HttpCall resent a request that had arrived.
       if (refusal.is(RefusalReason.NONCE_USED)) {
         throw unreachable(
             "the connection broke; check whether the request was carried out", refusal);

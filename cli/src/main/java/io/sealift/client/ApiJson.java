@@ -59,8 +59,8 @@ public final class ApiJson {
   private ApiJson() {}
 
   /**
-   * Decodes a record. The exception names a field that is missing or has a wrong value. It is a
-   * {@link NewerReleaseException} in the cases of {@link PeerJson}.
+   * Decodes a record. The exception names a field that is missing or has a wrong value. 
+ * @throws NewerReleaseException if the JSON needs a newer release of Sealift
    */
   public static <T> T decode(byte[] json, Class<T> type) throws IOException {
     try {
@@ -145,14 +145,14 @@ public final class ApiJson {
       if (raw != Refusal.class) {
         throw e;
       }
-      // An unknown reason still refuses its image, but must not hide the other images of a site.
+      // Replace a refusal that only a newer release can decode with a generic refusal, so that the rest of the site's image list stays readable.
       return Refusal.of(
           RefusalReason.CONFLICT, "", "the image is refused for a reason that " + e.getMessage());
     } catch (IllegalArgumentException | DateTimeException e) {
       if (e.getCause() instanceof NewerReleaseException newer) {
         throw newer;
       }
-      // The reason may quote the value.
+      // Sanitize the message, because it may quote the untrusted JSON value.
       String reason = TextSanitizer.of(String.valueOf(e.getMessage()));
       throw new IOException("%s is malformed: %s".formatted(field, reason), e);
     }
@@ -177,7 +177,7 @@ public final class ApiJson {
     return record;
   }
 
-  /** Returns null if the JSON has another type. */
+  /** Converts a JSON boolean, number or string to {@code type}. Returns null if the types do not match. */
   private static @Nullable Object scalar(JsonNode json, Class<?> type)
       throws NewerReleaseException {
     if (type == boolean.class || type == Boolean.class) {
@@ -226,8 +226,7 @@ public final class ApiJson {
   }
 
   /**
-   * Returns the JSON of a record, a map or a list. Empty optional values are left out. A decoded
-   * record, also a nested one, gives the JSON that it came from, which must not be changed.
+   * Returns the JSON of a record, a map or a list. Empty optional values are left out. For a record that this class has decoded, returns the original JSON tree, which the caller must not modify.
    */
   public static JsonNode tree(Object value) {
     JsonNode original = value instanceof JsonNode json ? json : ORIGINALS.get(value);
@@ -281,7 +280,7 @@ public final class ApiJson {
     return tree(value).toPrettyString() + "\n";
   }
 
-  /** Returns the fields of a flat record or map as texts, also the ones that the record lacks. */
+  /** Returns the fields of a flat record or map as strings. For a decoded record, this includes JSON fields that the record does not declare. */
   public static Map<String, String> texts(Object value) {
     Map<String, String> texts = new TreeMap<>();
     tree(value).forEachEntry((name, field) -> texts.put(name, field.asText()));
@@ -292,7 +291,7 @@ public final class ApiJson {
   private static final class Shape {
     final RecordComponent[] components;
 
-    /** Whether JSON has the record as a string, like an id. */
+    /** Whether the record is serialized as a single JSON string, as ids are. */
     final boolean isText;
 
     private final Constructor<?> constructor;

@@ -21,10 +21,9 @@ import javax.net.ssl.SSLContext;
  * The address of a cluster and the access key that signs its requests. {@link ClusterFinder} finds
  * them.
  *
- * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; the machine's
- *     without it
+ * @param authorities a PEM file with the trusted authorities of an HTTPS endpoint; if empty, the system's trust store is used
  * @param certificates the trusted authorities that came with a login, in place of a file
- * @param account the one that an administrator acts for
+ * @param account the account that an administrator impersonates, if any
  */
 public record ClientSettings(
     URI endpoint,
@@ -32,7 +31,7 @@ public record ClientSettings(
     Optional<Path> authorities,
     List<X509Certificate> certificates,
     Optional<String> account) {
-  /** The prefix of a saved {@link #AUTHORITIES} value that contains the certificates. */
+  /** Marks a {@code SEALIFT_CA} value that holds Base64-encoded certificates instead of a file path. */
   private static final String INLINE = "base64:";
 
   /**
@@ -64,10 +63,10 @@ public record ClientSettings(
   /** Environment: the directory of a cluster of {@code sealift up}. */
   public static final String DIRECTORY = "SEALIFT_DIR";
 
-  /** In the saved login of a trial: the address without TLS, at which no browser warns. */
+  /** The variable with the web console's URL for a local trial cluster. The URL is plain HTTP, so that browsers show no certificate warning. */
   public static final String CONSOLE = "SEALIFT_CONSOLE";
 
-  /** The file in the directory of a trial with the address and the access key. */
+  /** The name of the file in which {@code sealift up} saves its local trial cluster's address and access key. */
   public static final String FILE = "client.env";
 
   /** Settings for an HTTP endpoint, or an HTTPS endpoint that the machine trusts. */
@@ -95,7 +94,7 @@ public record ClientSettings(
   /**
    * Reads a {@link LoginString}.
    *
-   * @param source names the text in the message of a refusal
+   * @param source where the text came from, for error messages
    * @throws CommandFailure with {@code USAGE} if the text is no valid login
    */
   public static ClientSettings ofLogin(String source, String text) throws CommandFailure {
@@ -117,7 +116,7 @@ public record ClientSettings(
     return authorities.isPresent() || !certificates.isEmpty();
   }
 
-  /** The authorities of the file or of the login. */
+  /** Returns the trusted CA certificates: from the PEM file if one is set, otherwise from the login. */
   public List<X509Certificate> trusted() throws IOException {
     return authorities.isPresent() ? Pem.certificates(authorities.get()) : certificates;
   }
@@ -156,9 +155,9 @@ public record ClientSettings(
   }
 
   /**
-   * Reads an address. The console's address works, too. Any other path is refused.
+   * Parses a coordinator's URL. Its path must be empty or that of the web console.
    *
-   * @param name of the option or variable that has it, for the message of a refusal
+   * @param name the option or variable that supplied the URL, for error messages
    * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
    */
   public static URI endpoint(String name, String text) throws CommandFailure {
@@ -200,7 +199,7 @@ public record ClientSettings(
     return new ClientSettings(endpoint, accessKey, authorities, certificates, owner);
   }
 
-  /** Returns the parameters of a request to this path: its own, and the account. */
+  /** Returns the query parameters {@code own}, plus the impersonated {@code account} if the path accepts that parameter. */
   List<Map.Entry<String, String>> query(String path, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);
     if (account.isPresent() && PATHS_OF_ACCOUNTS.matcher(path).matches()) {

@@ -29,8 +29,7 @@ import java.util.stream.Stream;
  *   <li>the current saved context.
  * </ol>
  *
- * <p>Without an option, variables of the environment replace single values of the match. Only
- * {@code SEALIFT_LOGIN} refuses them, because a forgotten variable would change who acts, or where.
+ * <p>Unless an option names the cluster, {@code SEALIFT_*} variables override individual settings. Combining them with {@code SEALIFT_LOGIN} is an error, because a forgotten variable would silently change the identity or the cluster.
  */
 public final class ClusterFinder {
 
@@ -47,12 +46,12 @@ public final class ClusterFinder {
 
   private final Consumer<String> notes;
 
-  /** Waits silently for a trial that is starting. */
+  /** Creates a finder that prints no messages, even while it waits for a local cluster to start. */
   public ClusterFinder(Map<String, String> environment) {
     this(environment, note -> {});
   }
 
-  /** The notes receive a line if the search waits for a trial, or passes over a login. */
+  /** Creates a finder that reports to {@code notes} when it waits for a local cluster to start, or ignores {@code SEALIFT_LOGIN}. */
   public ClusterFinder(Map<String, String> environment, Consumer<String> notes) {
     this.environment = Map.copyOf(environment);
     this.notes = notes;
@@ -148,8 +147,7 @@ public final class ClusterFinder {
       }
       return named;
     }
-    // An empty SEALIFT_LOGIN counts too: after a failed $(…), a script must not fall back to the
-    // saved administrator.
+    // Treat an empty SEALIFT_LOGIN as set, and so as an error: a script that failed to obtain its login must not fall back to the saved administrator login.
     String login = environment.get(ClientSettings.LOGIN);
     if (login != null) {
       return ofLogin(login);
@@ -219,8 +217,7 @@ public final class ClusterFinder {
   }
 
   /**
-   * Reads a saved context. For a trial, too, it uses the saved address and key, so files in the
-   * trial's directory cannot redirect commands.
+   * Reads the settings of a saved login (context). Even for a local trial cluster, it uses the saved address and key, so that files in that cluster's directory cannot redirect commands.
    */
   private Variables ofContext(String name, SavedContexts contexts)
       throws CommandFailure, InterruptedException {
@@ -228,7 +225,7 @@ public final class ClusterFinder {
     Map<String, String> variables = contexts.variables(name);
     if (trial.isPresent()) {
       awaitStart(trial.get());
-      // The start may have changed the port or the key.
+      // Reload the saved settings: starting the cluster may have changed its port or access key.
       variables = SavedContexts.of(environment).variables(name);
       if (Files.notExists(trial.get()) || !variables.containsKey(ClientSettings.ENDPOINT)) {
         throw CommandFailure.usage(

@@ -2,7 +2,7 @@ package io.sealift.client;
 
 import java.nio.file.Path;
 
-/** Where a command has found its cluster. {@code toString} says it, as {@code context berlin}. */
+/** The origin of a command's cluster settings. {@code toString} describes it for users, such as {@code context berlin}. */
 public sealed interface ClusterSource {
   /** A login that was saved under this name. */
   record Context(String name) implements ClusterSource {
@@ -12,7 +12,7 @@ public sealed interface ClusterSource {
     }
   }
 
-  /** The directory of a trial. */
+  /** The settings come from the directory of a local trial cluster ({@code sealift up}). */
   record Directory(Path path) implements ClusterSource {
     @Override
     public String toString() {
@@ -20,7 +20,7 @@ public sealed interface ClusterSource {
     }
   }
 
-  /** The environment, with the variable that has the address. */
+  /** The settings come from the environment; {@code variable} supplied the cluster's address. */
   record Environment(String variable) implements ClusterSource {
     @Override
     public String toString() {

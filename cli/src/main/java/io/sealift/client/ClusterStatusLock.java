@@ -33,20 +33,20 @@ public final class ClusterStatusLock implements Closeable {
     this.position = position;
   }
 
-  /** The cluster is starting, so commands should wait for it. */
+  /** Returns the lock that a local cluster holds while it starts, so that commands wait for it. */
   public static ClusterStatusLock starting(Path directory) {
     return new ClusterStatusLock(directory.resolve("start.lock"), 0);
   }
 
   /**
-   * Returns the signal that the cluster owns this port. While it is unset, another local user could
+   * Returns the lock that a local cluster holds while it listens on this port. While the lock is free, another local user could
    * be listening there.
    */
   public static ClusterStatusLock listening(Path directory, int port) {
     return new ClusterStatusLock(directory.resolve("port.lock"), port);
   }
 
-  /** Sets the signal until {@link #close}. A failure is logged, and stops no cluster. */
+  /** Takes the file lock until {@link #close}. A failure is only logged, so the cluster still runs. */
   public ClusterStatusLock set() {
     synchronized (OWN) {
       try {
@@ -55,7 +55,7 @@ public final class ClusterStatusLock implements Closeable {
         locked = file.toRealPath();
         OWN.put(locked, position);
       } catch (IOException e) {
-        // No static logger: commands that only read the signal must not wait for logging to
+        // No static logger: commands that only test the lock must not wait for logging to
         // initialize.
         LoggerFactory.getLogger(ClusterStatusLock.class)
             .atWarn()
@@ -66,12 +66,12 @@ public final class ClusterStatusLock implements Closeable {
     return this;
   }
 
-  /** Whether a cluster has ever set this kind of signal in the directory. */
+  /** Whether the lock file exists, which means that a cluster has used it at some time. */
   public boolean isInUse() {
     return Files.isRegularFile(file);
   }
 
-  /** Whether any process sets the signal now. False if the file cannot be read. */
+  /** Whether any process holds the file lock now. False if the file cannot be read. */
   public boolean isSet() {
     if (!isInUse()) {
       return false;

@@ -19,14 +19,14 @@ public final class ImageNames {
     return name(image) + ":" + image.version();
   }
 
-  /** The image of a job, as {@code web:7}. A job without a name has a hyphen. */
+  /** Formats a job's image as {@code web:7}. A hyphen replaces the name if the job has none. */
   public static String version(JobJson job) {
     return job.name().orElse("-") + job.version().map(number -> ":" + number).orElse("");
   }
 
   /** The name of an image's versions: {@code web}, or {@code ACCOUNT/web} if it is shared. */
   public static String name(ImageJson image) {
-    // An image without a key name is shared, because only its owner sees the key.
+    // Prefix the owner if the image belongs to another account. An empty key name shows that, because only the owner sees the key.
     return (image.keyName().isEmpty() ? image.owner() + "/" : "") + image.name();
   }
 }

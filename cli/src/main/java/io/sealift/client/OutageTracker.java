@@ -31,7 +31,7 @@ final class OutageTracker {
   private volatile boolean reached;
 
   /**
-   * Creates an outage that has not begun.
+   * Creates a tracker with no outage in progress.
    *
    * @param reached whether the coordinator is known to run, so that waiting for it makes sense
    */
@@ -60,12 +60,12 @@ final class OutageTracker {
     }
   }
 
-  /** How long a connection may take while the coordinator is not known to run. */
+  /** Returns the connect timeout that applies until the coordinator has responded once. */
   Duration connectLimit() {
     return Collections.max(List.of(SHORTEST_ATTEMPT, FIRST_CONTACT.minus(age())));
   }
 
-  /** Whether a pause and another request still fit into the time for the first contact. */
+  /** Whether less than half of the timeout for first reaching the coordinator has passed, so that a retry still fits. */
   boolean isEarly() {
     return age().multipliedBy(2).compareTo(FIRST_CONTACT) < 0;
   }
@@ -84,7 +84,7 @@ final class OutageTracker {
     }
   }
 
-  /** The coordinator answers, but cannot do the work yet. */
+  /** Shows the user why a reachable coordinator cannot serve the request yet. */
   void waits(String reason) {
     notes.accept(reason + "; trying again");
   }

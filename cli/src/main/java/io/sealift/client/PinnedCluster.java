@@ -21,7 +21,7 @@ import javax.net.ssl.SSLSocketFactory;
  * fingerprint. The system's trust store is not used.
  *
  * @param server an anonymous client for the coordinator
- * @param authorities all that the cluster trusts, as in its {@code ca.pem}
+ * @param authorities all CA certificates that the cluster trusts, as in its {@code ca.pem}
  */
 public record PinnedCluster(ApiClient server, List<X509Certificate> authorities) {
   /**
@@ -43,7 +43,7 @@ public record PinnedCluster(ApiClient server, List<X509Certificate> authorities)
     }
     ApiClient server = client(url, new ClusterSocketFactory(pinned), environment);
     try {
-      // Anybody can show the authority's certificate. Only this handshake proves the server.
+      // Fetch the CA certificates again over verified TLS. They are public, so only this handshake authenticates the server.
       return Optional.of(new PinnedCluster(server, authoritiesOf(server)));
     } catch (IOException e) {
       if (CertificateProblem.isUntrusted(e.getCause())) {

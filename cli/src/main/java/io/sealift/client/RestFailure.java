@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A coordinator's or a site's refusal, with the stable code and the line for people that it sent.
+ * An error response from a coordinator or a site's agent, with its stable error code and its message for users.
  */
 public final class RestFailure extends IOException implements FailureWithRemedy {
   private static final int FIRST_SERVER_ERROR = 500;
@@ -30,14 +30,14 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     this.error = Optional.of(error);
   }
 
-  /** For an answer that is not a coordinator's, such as a proxy's error. */
+  /** Creates a failure for a response without Sealift's error JSON, such as a proxy's error page. */
   RestFailure(int status, String message) {
     super(message);
     this.status = status;
     this.error = Optional.empty();
   }
 
-  /** The refusal that a site's view contains, or that follows from it. */
+  /** Converts a refusal that is based on a site's view into the equivalent HTTP error. */
   public static RestFailure of(Refusal refusal) {
     int status =
         switch (refusal.code()) {
@@ -49,8 +49,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Wraps an agent's error as untrusted text. Drops its remedy, because users paste remedies into a
-   * shell.
+   * Wraps an agent's error as untrusted text. Drops the command that the agent suggests as a fix, because users paste such commands into a shell.
    */
   public static RestFailure ofAgent(int status, ErrorJson error) {
     UntrustedText words = new UntrustedText(error.text().orElse(error.message()));
@@ -58,8 +57,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Returns this site's refusal with {@code words} appended, for when no coordinator can be reached
-   * to overrule it.
+   * Returns a copy of this error with {@code words} appended to its message. Used when a site has refused a request, and the fallback to a coordinator has failed with {@code cause}.
    */
   public RestFailure withAppendedReason(String words, IOException cause) {
     RestFailure failure = reworded(status, error.orElseThrow(), reason() + words, remedy());
@@ -83,7 +81,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
             ""));
   }
 
-  /** Whether the coordinator has named this reason. It must be a published one. */
+  /** Whether the error response carries this reason, which must have a name in the public API. */
   public boolean is(RefusalReason reason) {
     return error
         .flatMap(ErrorJson::reason)
@@ -142,8 +140,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Whether a coordinator has refused the caller. That excludes a proxy's error, a limit on the
-   * rate, a restore, a wrong clock, and the nonce of a request that was sent twice.
+   * Whether the coordinator rejected the request definitively, so that retrying cannot help. False for proxy errors, rate limiting, access suspended after a restore, clock skew and a reused nonce.
    */
   public boolean isFinalRefusal() {
     return isClientError()
@@ -153,13 +150,13 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   }
 
   /**
-   * Whether a failure is a refusal and {@link #isFinalRefusal()}, so that waiting does not help.
+   * Whether the exception is a definitive rejection by the coordinator, so that retrying cannot help.
    */
   public static boolean isFinalRefusal(IOException problem) {
     return problem instanceof RestFailure refusal && refusal.isFinalRefusal();
   }
 
-  /** The reason in words, without the request's field and without the remedy. */
+  /** Returns the error text, without the name of the offending field and without the suggested fix. */
   @Override
   public String reason() {
     return error.flatMap(ErrorJson::text).orElse(String.valueOf(getMessage()));

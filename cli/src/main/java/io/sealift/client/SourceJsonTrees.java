@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of each decoded record, until the record is garbage. {@code WeakHashMap} does not fit,
+ * A weak identity map from each decoded record to the JSON tree that it came from. {@code WeakHashMap} does not fit,
  * because equal records can come from different JSON. Safe for use by many threads.
  */
 final class SourceJsonTrees {

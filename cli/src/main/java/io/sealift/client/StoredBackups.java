@@ -21,16 +21,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The backups at a coordinator, with a recovery key. They are opened here, so the key never leaves
+ * Lists, downloads and decrypts the backups that a coordinator stores. Decryption with the recovery key is local, so the key never leaves
  * this process.
  *
- * @param files for each machine, the newest first
+ * @param files the stored backups; those of each machine are sorted newest first
  */
 public record StoredBackups(
     ApiClient client, RecoveryKey key, RecoveryKeys keys, List<BackupFileJson> files) {
   /**
-   * Lists the coordinator's backups. The key is not checked, because a site's last backup may be
-   * encrypted to a replaced one.
+   * Lists the coordinator's backups. Does not require the current recovery key, because a site's last backup may be encrypted to an earlier key.
    *
    * @throws CommandFailure with {@code REFUSED} if the cluster has no recovery key
    */
@@ -78,7 +77,7 @@ public record StoredBackups(
   public SealedBackup.Label open(BackupFileJson file, OutputStream content)
       throws IOException, InterruptedException {
     String name = "the backup of " + ReadableTime.withSeconds(file.storedAt());
-    // Only encrypted bytes reach this file. A large journal would not fit into memory.
+    // Download to a temporary file, because a backup may not fit into memory. It stays encrypted there.
     Path copy = Files.createTempFile("sealift", ".backup");
     try {
       while (Files.size(copy) < file.bytes()) {

@@ -28,7 +28,7 @@ public enum FailureCode {
   RIGHT_WITHDRAWN(RecoveryKind.USER),
   /** A file or a block is missing or altered in the source's store. */
   SOURCE_CORRUPT(RecoveryKind.USER),
-  /** The source has sent authentic bytes, but not those that the digest names. */
+  /** The data arrived unaltered from the source, but does not match the image's digest. */
   DIGEST_MISMATCH(RecoveryKind.USER),
   /**
    * The network altered a block. Retried like an outage, so that a bad network cannot fail a copy.
@@ -41,20 +41,20 @@ public enum FailureCode {
    * published.
    */
   NO_TICKET(RecoveryKind.ANOTHER_TRY),
-  /** The user paused the target; the attempt gave its segment back. */
+  /** The user paused the target; the attempt stopped, and left its segment for a later attempt. */
   PAUSED(RecoveryKind.ANOTHER_TRY),
   CANCELLED(RecoveryKind.USER),
   /** The user's file cannot be read or written, or has changed during its import. */
   FILE_REFUSED(RecoveryKind.USER),
   /** Nothing was uploaded to an import for a long time. */
   UPLOAD_ABANDONED(RecoveryKind.USER),
-  /** The agent is stopping, and gave its segment back. */
+  /** The agent is stopping, so another attempt must copy its segment. */
   AGENT_STOPPING(RecoveryKind.ANOTHER_TRY),
   /** The region has no agent, or none took the task in time. */
   NO_AGENT(RecoveryKind.ANOTHER_TRY),
   /** An attempt hangs, usually in a read or write that does not return. */
   STALLED(RecoveryKind.TIME),
-  /** After a restore, the region is not compared with its store yet. Only a reason for waiting. */
+  /** After a restore, the region's catalogue has not been compared with its store yet. This code only explains why work waits; it never fails the work. */
   REGION_RESTORED(RecoveryKind.TIME),
   /** The target's region, or that of its source, was removed from the cluster. */
   REGION_REMOVED(RecoveryKind.USER),
@@ -65,8 +65,7 @@ public enum FailureCode {
   /** The client of an import has stopped sending. */
   NO_DATA(RecoveryKind.USER),
   /**
-   * A machine needs a newer release of Sealift. The work goes on after its upgrade. Also used for
-   * codes that only a newer release knows, because a code decides what happens next.
+   * A machine needs a newer release of Sealift. The work goes on after its upgrade. A failure code that this release does not know is also read as this one.
    */
   @JsonEnumDefaultValue
   NEEDS_UPGRADE(RecoveryKind.TIME),
@@ -76,7 +75,7 @@ public enum FailureCode {
   INTERNAL(RecoveryKind.ANOTHER_TRY);
 
   private enum RecoveryKind {
-    /** Something outside the task is not available, and will return. */
+    /** Waiting resolves the failure: a service or network that the task needs is temporarily unavailable. */
     TIME,
     ANOTHER_TRY,
     USER

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * ignored.
  */
 public record Generation(@JsonValue long number) implements Comparable<Generation> {
-  /** Before the first engine became the owner. */
+  /** The generation of a new cluster, before any coordinator has owned the engine. */
   public static final Generation NONE = new Generation(0);
 
   @JsonCreator

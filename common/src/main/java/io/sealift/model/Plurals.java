@@ -4,7 +4,7 @@ package io.sealift.model;
 public final class Plurals {
   private Plurals() {}
 
-  /** For example {@code 1 image} or {@code 2 images}. */
+  /** Formats a count with a regular noun, for example {@code 1 image} or {@code 2 images}. */
   public static String of(long number, String one) {
     return of(number, one, one + "s");
   }

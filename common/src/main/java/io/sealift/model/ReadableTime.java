@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 
-/** Times in sentences for people. JSON and logs have the exact instant. */
+/** Formats times for messages that people read. JSON and logs have the exact instant. */
 public final class ReadableTime {
   private ReadableTime() {}
 
@@ -21,12 +21,12 @@ public final class ReadableTime {
     return format("yyyy-MM-dd HH:mm 'UTC'", time, ZoneOffset.UTC);
   }
 
-  /** Like {@link #utc}, for events that may be less than a minute apart, such as backups. */
+  /** Formats a time as {@code 2027-01-01 08:50:30 UTC}, for events that may be less than a minute apart, such as backups. */
   public static String withSeconds(Instant time) {
     return format("yyyy-MM-dd HH:mm:ss 'UTC'", time, ZoneOffset.UTC);
   }
 
-  /** Returns {@code 1 Jan 08:50 UTC}, for a chat, which dates its messages itself. */
+  /** Formats a time as {@code 1 Jan 08:50 UTC}, for chat notifications. The year is omitted, because a chat shows the date of each message. */
   public static String withoutYear(Instant time) {
     return format("d MMM HH:mm 'UTC'", time, ZoneOffset.UTC);
   }

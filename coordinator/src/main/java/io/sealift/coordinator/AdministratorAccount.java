@@ -36,7 +36,7 @@ final class AdministratorAccount implements OutboxMessageFactory.Administrator {
   private volatile AccessKey key;
   private volatile boolean isNew;
 
-  /** Takes the key of the file, or creates the file. */
+  /** Reads the administrator's access key from {@code file}, or creates the file with a new key. */
   AdministratorAccount(Path file, IdSource ids, SecretSealer sealer, Clock clock)
       throws IOException {
     this.file = file;
@@ -51,7 +51,7 @@ final class AdministratorAccount implements OutboxMessageFactory.Administrator {
     return key;
   }
 
-  /** Observes an account record of the journal, to learn when this process's key is stored. */
+  /** Takes an account record from the journal. If it contains the access key from this coordinator's key file, that key no longer needs to be added. */
   synchronized void seen(Account account) {
     if (account.accessKeys().stream().anyMatch(this::isOwn)) {
       isNew = false;
@@ -87,7 +87,7 @@ final class AdministratorAccount implements OutboxMessageFactory.Administrator {
       key = fresh;
       isNew = true;
     } catch (IOException e) {
-      // Do not throw, because the old keys must be suspended even without a new key.
+      // Only log the failure: a restore must suspend the old access keys even if the new key cannot be saved.
       LOGGER
           .atError()
           .addKeyValue("file", file)

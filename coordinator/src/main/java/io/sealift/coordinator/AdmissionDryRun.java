@@ -39,7 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Answers dry runs. It uses the same checks as the engine, and the free space that agents report.
+ * Answers dry runs of copy requests: predicts each target's problems, size and duration. It uses the same checks as the engine, and the free space that agents report.
  */
 public record AdmissionDryRun(EnginePolicy policy, LiveAgents agents, InstantSource clock)
     implements DryRun {
@@ -93,8 +93,7 @@ public record AdmissionDryRun(EnginePolicy policy, LiveAgents agents, InstantSou
             ? Optional.of(0L)
             : past.transferredFor(plan.bytes() - growth).map(bytes -> bytes + growth);
 
-    // Without an older version in the region, the whole disk is transferred, unless earlier copies
-    // show that it compresses.
+    // If the target region has no older version, assume that all bytes are transferred. An estimate from earlier copies takes precedence.
     Optional<Long> all = bases.isEmpty() ? Optional.of(plan.bytes()) : Optional.empty();
     Optional<Long> seconds =
         longer(
@@ -169,7 +168,7 @@ public record AdmissionDryRun(EnginePolicy policy, LiveAgents agents, InstantSou
             () ->
                 RegionJsonMapper.writeProblem(agents.aliveIn(region, clock.instant()))
                     .map(problem -> "may wait: " + problem.words()))
-        // A wait is not certain, because a source that cannot write may still read.
+        // Say "may wait", because a source region that cannot write may still be able to read.
         .or(
             () ->
                 agents
@@ -206,8 +205,7 @@ public record AdmissionDryRun(EnginePolicy policy, LiveAgents agents, InstantSou
   }
 
   /**
-   * Estimates the transfer time. Applies the current rate limit, because earlier copies may have
-   * had none, or another one.
+   * Estimates the seconds needed to transfer {@code bytes}, from the speed of earlier copies or else the measured link speed. The current rate limit caps that speed.
    */
   private static Optional<Long> secondsToTransfer(
       CopyEstimator past, Optional<Long> limit, Optional<Long> measured, long bytes) {

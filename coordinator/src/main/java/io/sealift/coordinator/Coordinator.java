@@ -122,7 +122,7 @@ public final class Coordinator implements AutoCloseable {
     this.telemetry = telemetry;
     Directories.create(settings.dataDirectory());
     CoordinatorFiles files = new CoordinatorFiles(settings.dataDirectory());
-    // Open the mark before writing any file, because it refuses a cluster of another format.
+    // Do this before writing any file: it fails if the cluster has an unsupported data format.
     this.mark = JournalHighWaterMark.open(files.journalMark());
     this.coordinatorId =
         settings.coordinatorId().isPresent() ? settings.coordinatorId().get() : files.ownId(ids);
@@ -252,7 +252,7 @@ public final class Coordinator implements AutoCloseable {
     return start(settings, telemetry, reason -> {}, Map::of);
   }
 
-  /** Like the other overload. Reports why it waits for Kafka, and backs up the machine's files. */
+  /** Starts a coordinator, and passes the reason to {@code waits} while Kafka is unreachable. */
   public static Coordinator start(
       CoordinatorSettings settings,
       Telemetry telemetry,
@@ -292,7 +292,7 @@ public final class Coordinator implements AutoCloseable {
       mark.recordGeneration(claim.generation());
       agents.engineClaimed(clock.instant());
     }
-    // Save the position only after the replay, because each old record would cost a file write.
+    // Save the journal position only once caught up, to avoid a file write per replayed record.
     if (entity instanceof JournalRevision && isCaughtUp) {
       mark.recordPosition(view.read(JournalRevision::history));
     }
@@ -375,7 +375,7 @@ public final class Coordinator implements AutoCloseable {
     return ports.api();
   }
 
-  /** The region as the journal has it, or as the settings name it until the engine has added it. */
+  /** Returns the region's record in the journal, or a default record if there is none yet. */
   public Region region(RegionId id) {
     return view.read(state -> Region.of(state, id)).orElse(Region.configured(id));
   }

@@ -86,8 +86,7 @@ public record CoordinatorSettings(
               + " directory.");
 
   /**
-   * After this time without a heartbeat, another coordinator takes over. By default, brokers refuse
-   * a shorter one (group.min.session.timeout.ms).
+   * The Kafka session timeout: after this time without a heartbeat, another coordinator takes over the engine. By default, brokers refuse a shorter timeout (group.min.session.timeout.ms).
    */
   public static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
@@ -268,8 +267,7 @@ public record CoordinatorSettings(
   }
 
   /**
-   * Checks the API's certificate, unless the cluster's own can replace it. Sites need no public
-   * certificate, so its loss must stop neither a start nor a restore.
+   * Returns the problems of the API's configured TLS certificate. Returns none if the certificate from the cluster's authority can serve instead, so that a lost public certificate blocks neither a start nor a restore.
    */
   private static List<String> certificateProblems(ConfigValues values) {
     Optional<Path> own =

@@ -40,7 +40,7 @@ record StartupChecks(
     try {
       check();
     } catch (IOException e) {
-      // If records need a newer release, report that cause, so that they do not look lost.
+      // If some journal records need a newer release, report that as the cause. Otherwise the error would suggest that they are lost.
       throw view.incomplete().map(why -> new IOException(why, e)).orElse(e);
     }
   }
@@ -68,8 +68,7 @@ record StartupChecks(
         return;
       }
     }
-    // Waits only for a limited time, because a region that is new in the settings is added by the
-    // next owner, and this coordinator may stay a standby.
+    // Wait briefly until the journal has all configured regions. The wait is limited, because a newly configured region is added only when the engine gets a new owner.
     var retries =
         new RetryLoop(Backoff.NEARBY, CoordinatorSettings.SESSION_TIMEOUT.multipliedBy(2));
     while (!view.regions().containsAll(regions) && !retries.isOver()) {
@@ -103,8 +102,7 @@ record StartupChecks(
   }
 
   /**
-   * Refuses to join a cluster if none of its secrets can be decrypted. As the owner, this
-   * coordinator could not authenticate anyone.
+   * Refuses to start if this coordinator's key file decrypts none of the access key secrets in the journal, because the coordinator could then authenticate no request.
    */
   private void requireOwnCluster() throws IOException {
     if (!sealer.fits(view.read(state -> state.all(Account.class, Account.KIND)))) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The checks that follow from an agent's settings. The doctor and the agent itself run them. */
+/** The health checks of the disks, certificates and network that an agent's settings name. Both {@code sealift doctor} and the agent itself run them. */
 public record AgentChecks(RegionAgentSettings settings) {
   /**
    * Returns the file for the agent's diagnostic state. It is next to the audit log, because that
@@ -92,7 +92,7 @@ public record AgentChecks(RegionAgentSettings settings) {
   }
 
   /**
-   * Adds the agent's secrets to the redaction. Must be repeated before each use, because tokens and
+   * Adds the agent's secrets to the redactor, which removes them from diagnostic output. Call this before each use of the redactor, because tokens and
    * credentials change.
    */
   public SecretRedactor registerSecrets(SecretRedactor redaction) {

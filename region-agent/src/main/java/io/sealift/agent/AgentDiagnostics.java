@@ -29,11 +29,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs an agent's diagnosis from before its start until its end, because a failed start needs it
- * most. Thread-safe.
+ * Runs the agent's health checks in the background, and reports the results to the head office. It starts before the rest of the agent, so that it can also report a failed start. Thread-safe.
  */
 final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
-  /** An agent that has not joined after this time reports what it waits for. */
+  /** How long the agent may take to join the cluster before it reports what it is waiting for. */
   private static final Duration START = Duration.ofSeconds(20);
 
   private static final Duration STEP = Duration.ofMillis(500);
@@ -111,8 +110,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
   }
 
   /**
-   * Returns the agent that the network check must reach: one of the hub, or else of the head
-   * office. Other sites are not checked, because they may be behind NAT.
+   * Returns at most one agent for the network check to connect to: an agent of this region's hub or, without a hub, of the head office. Other sites are not checked, because they may be behind NAT.
    */
   private List<NetworkChecks.AgentAddress> sources(AgentComponents parts) {
     SourceAgents agents = parts.services().sources();
@@ -167,7 +165,7 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     if (parts.isPresent()) {
       return parts.get().reporter().deliver(report);
     }
-    // The producer would wait for a missing Kafka, and so delay the error of a failed start.
+    // Give up if Kafka is unreachable: a Kafka producer would block, and so delay the error message of a failed start.
     if (checkNetwork().stream().anyMatch(result -> result.verdict() != CheckResult.Verdict.OK)) {
       return false;
     }

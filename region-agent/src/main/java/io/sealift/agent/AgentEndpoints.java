@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * VPN may change them at any time. Thread-safe.
  */
 final class AgentEndpoints {
-  /** The time between two calls of {@link #follow}. */
+  /** How often {@link #follow} must be called to detect a change of the machine's IP addresses. */
   static final Duration PERIOD = Duration.ofSeconds(5);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentEndpoints.class);
@@ -44,7 +44,7 @@ final class AgentEndpoints {
     this.ownHost = settings.bindHost();
   }
 
-  /** Opens the two ports. */
+  /** Makes the block server and the control server listen on their configured ports. */
   void open(BlockServer blocks, ControlServer control) {
     blockPort = open(blocks::listen, settings.ports().block());
     controlPort = open(control::listen, settings.ports().control());
@@ -72,7 +72,7 @@ final class AgentEndpoints {
     try {
       ownHost = KafkaReachability.ownAddress(settings.kafka().bootstrapServers());
     } catch (IOException | IllegalArgumentException e) {
-      // The agent's status shows that Kafka is unreachable.
+      // Log only at debug level, because the agent's status already shows that Kafka is unreachable.
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("own address not found");
       return false;
     }
@@ -125,7 +125,7 @@ final class AgentEndpoints {
                 Optional.of(blockPort).filter(port -> port != block().port()))));
   }
 
-  /** The control port at the machine's own address, even if the settings name another. */
+  /** Returns the control port's endpoint at the machine's local address, ignoring the advertised host and port in the settings. */
   Endpoint own() {
     return Endpoint.of(ownHost, controlPort);
   }

@@ -257,7 +257,7 @@ final class AgentServices implements AutoCloseable {
     housekeeping.repeat("store", StoreMonitor.PERIOD, () -> storeWatch.check(admission, storeLost));
   }
 
-  /** Starts the timers that an agent also needs without the cluster. */
+  /** Starts the periodic checks and cleanups that must run even while Kafka is unreachable. */
   void startTimers(Consumer<StoreLock> checkWrites) {
     housekeeping.repeat("writes", StoreMonitor.PERIOD, () -> checkWrites.accept(storeLock));
     housekeeping.repeat("housekeeping", settings.limits().sweepPeriod(), this::expire);
@@ -281,7 +281,7 @@ final class AgentServices implements AutoCloseable {
     }
   }
 
-  /** The slots in the settings, or fewer if the heap is too small for them. */
+  /** Returns the configured number of slots, or fewer if the heap is too small for them. */
   int slots() {
     return memory.slots();
   }
@@ -362,7 +362,7 @@ final class AgentServices implements AutoCloseable {
         endpoints.ports().others());
   }
 
-  /** Why the store does not work. Never waits. */
+  /** Returns why the store does not work, or empty if it is healthy. Never blocks. */
   Optional<String> storeProblem() {
     return storeWatch.problem();
   }

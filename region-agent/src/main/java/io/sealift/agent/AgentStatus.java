@@ -20,7 +20,7 @@ final class AgentStatus {
   private volatile String waitsFor = "starting";
 
   /**
-   * Status lines go to {@code waits} until the agent serves hosts, and to {@code serves}
+   * Creates the status of a starting agent. One-line status messages go to {@code waits} until the agent serves hosts, and to {@code serves}
    * afterwards.
    */
   AgentStatus(KafkaHealth health, Consumer<String> waits, Consumer<String> serves) {
@@ -85,7 +85,7 @@ final class AgentStatus {
     return joined;
   }
 
-  /** Completes when the agent serves hosts, and has found that it cannot join now. */
+  /** Returns a future that completes when the agent has loaded its saved view to serve hosts, but cannot join the cluster now. */
   CompletableFuture<Void> servesAlone() {
     return servesAlone;
   }

@@ -82,7 +82,7 @@ final class ClusterSession {
   private volatile boolean hasReachedKafka;
   volatile Consumer<ViewMessage> observer = message -> {};
 
-  /** The parts that work without Kafka. The agent closes them. */
+  /** The agent's components that work without Kafka. {@link RegionAgent} closes them. */
   record LocalServices(
       AgentServices services,
       StoreRegistration entry,
@@ -150,7 +150,7 @@ final class ClusterSession {
   }
 
   /** Joins the cluster in the background. The {@link AgentStatus} shows the result. */
-  @SuppressWarnings("checkstyle:IllegalCatch") // A defect must end the agent, not only its join.
+  @SuppressWarnings("checkstyle:IllegalCatch") // A bug must stop the agent, not just this thread.
   void start() {
     joining.once(
         () -> {
@@ -191,13 +191,13 @@ final class ClusterSession {
               reporter.idleState().wake();
             });
     watch.restWhen(reporter.idleState()::isResting);
-    // Start renewing now: the waits below can last for months if one side needs an upgrade.
+    // Start certificate renewal first: the steps below may wait months for a software upgrade.
     renewal.ifPresent(CertificateRenewal::start);
     if (services.admission().verdict() == StoreAdmission.Verdict.UNKNOWN) {
       status.waiting(services.directives().whyNoStore());
     }
     site.entry().await(services.admission(), status::waiting);
-    // A cloned machine blocks in awaitId. Follow the view first, so revocations reach its hosts.
+    // Read view updates before awaitId: a cloned machine blocks there, but must get revocations.
     read(Topics.views(region), site.hosts().listener(this::heard));
     membership.awaitId(services.endpoints()::own, reporter::claim, status::waiting);
     awaitRingDirective();
@@ -228,7 +228,7 @@ final class ClusterSession {
     return !hasReachedKafka || health.isUnreachable();
   }
 
-  /** Whether this process may report. A clone must not replace the real agent's reports. */
+  /** Whether this process may send diagnoses: false on a cloned machine or in a removed region. */
   boolean speaksForAgent() {
     return !membership.isClone() && !membership.isRemoved();
   }
@@ -282,7 +282,7 @@ final class ClusterSession {
     }
   }
 
-  /** Waits while the region is removed. This happens only if Kafka has no access rules. */
+  /** Blocks while this region is removed from the cluster. With ACLs, Kafka refuses it earlier. */
   private void awaitRegion() throws InterruptedException {
     if (membership.isRemoved()) {
       reportRemoval();
@@ -328,14 +328,14 @@ final class ClusterSession {
       }
     } else if (stopTasks()) {
       reportRemoval();
-      // Kafka refuses this region from now on, so every client would only retry.
+      // Close all Kafka clients: Kafka refuses a removed region, so they would retry forever.
       reporter.abort();
       leave(Duration.ZERO);
       disconnect();
     }
   }
 
-  /** Returns false if the tasks were stopped before. */
+  /** Stops taking and running tasks. Returns false if they were already stopped. */
   private boolean stopTasks() {
     boolean isFirst = status.stopTasks();
     if (isFirst) {
@@ -346,11 +346,10 @@ final class ClusterSession {
   }
 
   /**
-   * An agent without its store must not stay registered: it would report existing images as
-   * missing.
+   * Unregisters and fails the agent after its store has disappeared. Otherwise the agent would report existing images as missing.
    */
   private void storeLost() {
-    // A removal also withdraws the acceptance of the store.
+    // Ignore a removed region: its store only seems lost, as the cluster no longer accepts it.
     if (!membership.isRemoved() && stopTasks()) {
       heartbeat.close();
       String reason = site.entry().lost();
@@ -361,7 +360,7 @@ final class ClusterSession {
 
   /** Takes no new tasks, lets running ones end within the grace time, and unregisters. */
   void leave(Duration grace) {
-    // The interrupt ends a join that holds this object's lock.
+    // Interrupt the thread that joins the cluster first, because it may hold this object's lock.
     joining.close();
     synchronized (this) {
       if (hasLeft) {

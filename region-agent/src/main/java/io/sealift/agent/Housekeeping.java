@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The periodic work of an agent. Each kind has a thread, because the store can hang. Thread-safe.
+ * Runs an agent's periodic maintenance. Each activity has a separate thread, so that a hung store does not block the others. Thread-safe.
  */
 final class Housekeeping implements AutoCloseable {
   private final List<BackgroundScheduler> schedules = new ArrayList<>();

@@ -34,11 +34,11 @@ final class KeyRingMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KeyRingMonitor.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
-  // Offers repeat quickly, because a broker may delay a response until it has the next one.
+  // How often the key ring is reported until a coordinator accepts it. The interval is short, because a Kafka broker may hold back one response until the next is ready.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
   /**
-   * Even a healthy ring is reported once in this many checks, because the journal may have been
+   * The number of checks after which an unchanged, healthy key ring is reported again, because the journal may have been
    * lost.
    */
   private static final int QUIET_CHECKS = 15;
@@ -68,8 +68,7 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Waits until a coordinator has accepted the ring, and starts the checks. The store must be
-   * accepted first: its directive follows those about the ring.
+   * Waits until a coordinator has accepted the key ring as the region's, and starts the periodic checks. Call this after the store was accepted, because only then have all directives about the key ring arrived.
    *
    * @throws KmsException if the directory does not hold the region's ring
    */
@@ -129,7 +128,7 @@ final class KeyRingMonitor implements AutoCloseable {
     try {
       report(check(false));
     } catch (KmsException e) {
-      // The status of the store or of Vault shows the outage.
+      // Log only at debug level, because the status of the store or of Vault already shows the outage.
       LOGGER.atDebug().addKeyValue("reason", e.getMessage()).log("key ring cannot be checked");
     }
   }
@@ -227,8 +226,7 @@ final class KeyRingMonitor implements AutoCloseable {
   }
 
   /**
-   * Whether a new key ring may be created. It could not open existing snapshots, so the store must
-   * be empty, unless the old ring was given up.
+   * Whether a new key ring may be created. The region must have none yet. Its store must also be empty, because a new ring cannot decrypt existing snapshots, unless an administrator has declared the old ring lost.
    */
   private boolean mayCreate(KeyRingAccepted accepted) {
     return accepted.ringId().isEmpty()

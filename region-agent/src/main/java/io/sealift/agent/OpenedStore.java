@@ -6,11 +6,11 @@ import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreMarker;
 import io.sealift.model.RandomIdSource;
 
-/** A store, and what an agent found there at its start. */
+/** An open store, with the facts found at the agent's start: its identity marker, whether it was empty, and whether it supports conditional writes. */
 record OpenedStore(
     StoreMarker marker, SegmentStore store, boolean wasEmpty, boolean hasConditions) {
 
-  /** Checks the location, and marks it if it has no store yet. */
+  /** Checks the location and opens its store. Writes a new {@link StoreMarker} if there is no store yet. */
   static OpenedStore at(StoreLocation location, RegionAgentSettings settings)
       throws StoreException {
     boolean isChecked = true;
@@ -26,8 +26,7 @@ record OpenedStore(
         StoreMarker.open(location, settings.region(), new RandomIdSource()),
         location.open(settings.limits().storeReserve()),
         location.isEmpty(),
-        // Unchecked and without Vault: assume conditional writes, so that the status names the
-        // missing Vault, not the server, as the reason for the limit of one agent.
+        // Several agents on one bucket need both conditional writes and Vault. If the bucket could not be tested and Vault is not configured, assume conditional writes, so that the status names Vault as the missing part.
         location.sharedFiles().isPresent() || (!isChecked && settings.keys().vault().isEmpty()));
   }
 }

@@ -186,8 +186,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start(RegionAgentSettings, Telemetry)}, but wraps the reporter of the agent's
-   * tasks. Tests use this to simulate a hostile agent.
+   * Starts an agent that sends its task reports through the decorator {@code reports}, and returns when it takes tasks. Tests use this to simulate a hostile agent.
    *
    * @throws StoreException if the store is not the region's, or this agent is running already
    * @throws KmsException if the key ring is not the region's, or no password opens it
@@ -240,8 +239,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start}, but also returns if the agent serves hosts from its saved view and cannot
-   * join now. It then joins in the background, and {@link #failure} reports a refusal.
+   * Starts an agent. Returns when it takes tasks, or when it serves hosts from its saved view because it cannot join the cluster now. It then joins in the background, and {@link #failure} reports a refusal.
    *
    * @param waits receives the agent's state in one line, until it serves hosts
    * @param serves receives the state from then on
@@ -317,7 +315,7 @@ public final class RegionAgent implements AutoCloseable {
   }
 
   private Optional<String> whyNotReady() {
-    // The other parts exist only when the agent takes tasks.
+    // Check the startup status first: during startup, the other fields may not be assigned yet.
     return status
         .whyNotReady()
         .or(

@@ -158,7 +158,7 @@ public final class RegionAgentConfig {
   private static final CertificateSettings MANAGEMENT_TLS =
       new CertificateSettings(MANAGEMENT_CERTIFICATE, MANAGEMENT_KEY);
 
-  // No check for the other ports: the block port serves encrypted blocks, and the control port
+  // Only the management port is checked for clear-text exposure: the block port serves encrypted blocks, and the control port
   // always uses TLS.
   private static final List<ConfigCheck> CHECKS =
       List.of(
@@ -182,7 +182,7 @@ public final class RegionAgentConfig {
   }
 
   /**
-   * Like {@link #read}, but does not check the management certificate, because a backup or a
+   * Reads all settings from a file and the environment, but does not check the management certificate, because a backup or a
    * restore must work without it.
    *
    * @throws ConfigException with every problem that was found

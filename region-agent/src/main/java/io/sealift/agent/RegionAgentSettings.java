@@ -52,7 +52,7 @@ public record RegionAgentSettings(
   }
 
   /**
-   * Returns the place of the region's store, and counts its requests. The caller must close it.
+   * Returns the directory or bucket of the region's store, which the caller must close. Requests to a bucket are counted in {@code meters}.
    *
    * @throws StoreException if no S3 client can be created from the settings of the bucket
    */
@@ -88,7 +88,7 @@ public record RegionAgentSettings(
   public record Management(String bindHost, Optional<CertificateFiles> certificate) {}
 
   /**
-   * The ports to listen on, where 0 means any free port, and those that a router forwards to them.
+   * The ports to listen on, where 0 means any free port, and the external ports to advertise if a router does port forwarding.
    */
   public record Ports(
       int block,

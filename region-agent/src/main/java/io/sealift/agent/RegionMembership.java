@@ -56,7 +56,7 @@ final class RegionMembership {
     return isGranted;
   }
 
-  /** Claims the agent's id until this machine has it. A grant outlasts a restart of the agent. */
+  /** Asks the coordinators repeatedly to assign the agent's id to this machine, and returns when they have. The assignment survives a restart of the agent. */
   synchronized void awaitId(
       Supplier<Endpoint> address, Consumer<IdClaimed> claims, Consumer<String> waits)
       throws InterruptedException {
@@ -80,7 +80,7 @@ final class RegionMembership {
     }
   }
 
-  /** Refuses to start a second agent where only one is safe. */
+  /** Throws if the region's store supports only one agent, and another agent is already running. */
   void requireRoom() throws StoreException {
     Optional<String> refusal = refusal(other -> true);
     if (refusal.isPresent()) {
@@ -96,7 +96,7 @@ final class RegionMembership {
   }
 
   /**
-   * Why a running agent must stop. Of two that started at once, the one with the smaller id stays.
+   * Returns why this agent must stop, if it must: another machine has taken its id, or the region supports only one agent and an agent with a smaller id is running.
    */
   synchronized Optional<String> reasonToStop() {
     return isGranted

@@ -12,8 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the store for its space on behalf of the heartbeat and the metrics. They must not hang with
- * the store, or the agent would seem dead. Thread-safe.
+ * Polls the store's free space and health, and caches them for the heartbeat and the metrics. So a hung store cannot block the heartbeat and make the agent seem dead. Thread-safe.
  */
 final class StoreMonitor {
   static final Duration PERIOD = Duration.ofSeconds(2);
@@ -56,7 +55,7 @@ final class StoreMonitor {
     silentSeconds.set(0);
   }
 
-  /** Calls {@code lost} when the directory no longer holds the accepted store. */
+  /** Calls {@code lost} when the directory no longer holds the store that the journal records for this region. */
   void check(StoreAdmission admission, Runnable lost) {
     try {
       if (!store.checkHealth() || admission.verdict() != StoreAdmission.Verdict.ACCEPTED) {

@@ -32,11 +32,10 @@ import org.slf4j.LoggerFactory;
 final class StoreRegistration implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(StoreRegistration.class);
 
-  // Offers repeat quickly, because a broker may delay a response for up to two seconds, unless it
-  // has the next one.
+  // How often the agent asks the coordinators to accept its store. The interval is short, because a Kafka broker may hold back a response for up to two seconds unless another one follows.
   private static final Duration OFFER_INTERVAL = Duration.ofMillis(500);
 
-  /** A store that belongs to another cluster is refused after this many offers. */
+  /** How many times the agent asks the coordinators to accept a store that is marked with another cluster's id, before its start fails. */
   private static final int FOREIGN_OFFERS = 20;
 
   private final RegionAgentSettings settings;
@@ -46,7 +45,7 @@ final class StoreRegistration implements AutoCloseable {
   private final OpenedStore opened;
   private final WritabilityMonitor writes;
 
-  /** Checks and opens the store. If it cannot be used, reports that before it fails. */
+  /** Checks and opens the store. If the store is unusable, notifies the coordinators and then throws. */
   StoreRegistration(RegionAgentSettings settings, KafkaReporter reporter, MeterRegistry meters)
       throws StoreException {
     this.settings = settings;
@@ -56,7 +55,7 @@ final class StoreRegistration implements AutoCloseable {
     try {
       this.opened = openWithRetries();
     } catch (StoreException e) {
-      // If the store's data format is unsupported, report nothing: its cluster must not change.
+      // Report the unusable store, unless its data format is unsupported: an agent of an incompatible release must not change the cluster's state.
       if (DataFormat.refusalIn(e).isEmpty()) {
         offer(Optional.empty());
       }
@@ -128,7 +127,7 @@ final class StoreRegistration implements AutoCloseable {
       offer(Optional.of(marker.identity()));
       throw new StoreException(FailureCode.STORE_FAILED, refusal(verdict));
     }
-    // No work may start before the marker names the cluster. The agent serves its hosts meanwhile.
+    // Retry until the store's marker file records the cluster's id, because no task may start before that. The agent serves its hosts meanwhile.
     for (RetryLoop retries = new RetryLoop(Backoff.CONNECTION); ; retries.pause()) {
       try {
         marker.recordCluster(admission.identity());

@@ -76,7 +76,7 @@ public record BrokerConfig(
         data, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
   }
 
-  // Without this check, Kafka's log would hide the reason among hundreds of lines.
+  // Check the file before Kafka starts, because Kafka buries this error in hundreds of log lines.
   private static Path readable(Path file) throws CommandFailure {
     if (!Files.isReadable(file)) {
       throw new CommandFailure(

@@ -37,7 +37,7 @@ final class BrokerConnectionLimiter {
   /** The limit of concurrent TLS handshakes. Each handshake takes up to 100 KiB. */
   private static final int MAX_HANDSHAKES = 512;
 
-  /** The new connections that the known addresses of one user may open in a period. */
+  /** How many connections a Kafka user may open per rate-limit period, from the IP addresses where it has authenticated before. */
   private static final int USER_STARTS = 500;
 
   private static final int STRANGER_STARTS = 30;
@@ -60,7 +60,7 @@ final class BrokerConnectionLimiter {
 
   private final KnownClientAddresses known;
   private Predicate<String> hasRules = user -> false;
-  // The oldest first. A connection is a handshake until its first request.
+  // The connections that have sent no request yet and so count as handshakes, oldest first.
   private final List<Connection> handshakes = new ArrayList<>();
   private final Map<String, SiteUsage> sites = new ConcurrentHashMap<>();
 
@@ -117,7 +117,7 @@ final class BrokerConnectionLimiter {
     this.known = known;
   }
 
-  /** Sets the test for whether a user has ACLs. Each start of the broker reloads them. */
+  /** Sets the predicate that tells whether a Kafka user has ACLs. Called at each broker start. */
   synchronized void useAclLookup(Predicate<String> rules) {
     hasRules = rules;
   }
@@ -165,7 +165,7 @@ final class BrokerConnectionLimiter {
     }
   }
 
-  /** Checks a complete request, before Kafka parses it. Only that site waits meanwhile. */
+  /** Checks a fully received request before Kafka parses it. The check locks only the sending site's state, so other sites do not wait for the lock. */
   void received(KafkaChannel channel, ByteBuffer request) {
     @Nullable SiteUsage site = sites.get(channel.principal().getName());
     if (site != null) {
@@ -183,7 +183,7 @@ final class BrokerConnectionLimiter {
         || Principals.isOfAccessKey(connection.user)) {
       SiteUsage site = sites.computeIfAbsent(connection.user, SiteUsage::new);
       if (isFull(site.connections, connection, SITE_CONNECTIONS)) {
-        // Kafka notices a shutdown only after its response, so such connections still count.
+        // Allow twice the limit: a connection that was shut down still counts until Kafka has answered its request and closed it.
         site.require(site.connections.size() <= 2 * SITE_CONNECTIONS);
         shutDown(site.connections.get(site.connections.size() - SITE_CONNECTIONS - 1).key);
       }
@@ -207,7 +207,7 @@ final class BrokerConnectionLimiter {
     site.isAllowed = hasRules.test(user);
     site.connections.removeIf(each -> !each.key.isValid());
     site.connections.stream().filter(each -> !site.isAllowed).forEach(each -> shutDown(each.key));
-    // A request that never arrives completely keeps its memory, so it counts again.
+    // Charge each connection's last request to the new period too, because a half-sent request still holds its memory.
     site.spent = site.connections.stream().mapToLong(each -> each.lastRequest).sum();
   }
 

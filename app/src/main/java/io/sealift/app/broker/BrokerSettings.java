@@ -43,8 +43,7 @@ final class BrokerSettings {
   }
 
   /**
-   * Kafka sends each client to the advertised address of its listener, and connects there itself to
-   * end transactions. So only a second listener keeps this machine's traffic off the router.
+   * Adds a loopback listener, so that this machine's own Kafka traffic does not pass the router. With only the public listener, local clients and the broker itself would connect to its advertised public address.
    */
   static void addLocalListener(Map<String, String> secured, int port) {
     secured.merge("listeners", ",LOCAL://" + LOOPBACK + ":" + port, String::concat);

@@ -33,8 +33,7 @@ final class BrokerStorage {
   private static final long START_BYTES = 64 << 20;
 
   /**
-   * Sets {@code metadata.version} and Kafka's other features. It does not follow the library,
-   * because the release before could then not start on new storage. Decision 36 says when it rises.
+   * The {@code metadata.version} with which new Kafka storage is formatted. It is pinned instead of following the Kafka library, so that the previous Sealift release can still use the storage. Decision record 36 says when to raise it.
    */
   static final MetadataVersion LEVEL = MetadataVersion.IBP_4_4_IV2;
 
@@ -84,19 +83,19 @@ final class BrokerStorage {
     return storage;
   }
 
-  /** Kafka cannot read a checkpoint that a power cut has zeroed, but rebuilds a missing one. */
+  /** Deletes the checkpoint files that a power cut has filled with zeros. Kafka fails on such a file, but rebuilds a missing one. */
   private void deleteZeroedCheckpoints() throws IOException {
     List<Path> zeroed = new ArrayList<>();
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(each -> each.toString().matches(CHECKPOINTS)).toList()) {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        // Only the snapshots of Kafka's metadata are binary, and have some zeros when intact.
+        // A *.checkpoint file is binary, so it is damaged only if all its bytes are zero. The other files are text, where one zero byte means damage.
         if (file.toString().endsWith(".checkpoint") ? text.matches("\0*") : text.contains("\0")) {
           zeroed.add(file);
         }
       }
     }
-    // Nothing is deleted earlier, because distrust() deletes one of the files that are read.
+    // Delete only after the scan, because forceLogRecovery() deletes one of the scanned files.
     for (Path file : zeroed) {
       forceLogRecovery();
       Files.deleteIfExists(file);
@@ -157,7 +156,7 @@ final class BrokerStorage {
     return data;
   }
 
-  /** The reason if there is not enough space for a start. */
+  /** Describes the lack of disk space if too little is free to start Kafka; otherwise empty. */
   Optional<String> shortage() {
     return roomToStart.shortage();
   }

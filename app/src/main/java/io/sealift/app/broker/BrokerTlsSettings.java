@@ -30,7 +30,7 @@ public record BrokerTlsSettings(Path keyStore, Path authorities) {
     settings.put("ssl.truststore.location", authorities.toString());
     settings.put("ssl.engine.factory.class", ReloadingSslEngines.class.getName());
     settings.put("ssl.client.auth", "required");
-    // The broker reaches its controller by a loopback address, which no certificate has to contain.
+    // Skip host name verification for the controller: its loopback address need not be in the certificate.
     settings.put("listener.name.controller.ssl.endpoint.identification.algorithm", "");
     settings.put("ssl.principal.mapping.rules", Principals.MAPPING_RULE);
     settings.put("authorizer.class.name", StandardAuthorizer.class.getName());

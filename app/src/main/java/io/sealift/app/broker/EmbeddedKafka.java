@@ -56,7 +56,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "kafka-keeper"));
   private volatile boolean starting;
 
-  // Used by the constructor, and afterwards only by the keeper's thread.
+  // After construction, only the "kafka-keeper" thread uses the next three fields.
   private @Nullable KafkaRaftServer server;
   private long startedAt;
   private int failures;
@@ -204,8 +204,7 @@ public final class EmbeddedKafka implements AutoCloseable {
         .atError()
         .addKeyValue("reason", shortage.orElse("its disk failed"))
         .log("kafka has stopped until its disk has free space");
-    // Kafka would wait five minutes for its controller, which may have failed, too. This is the
-    // first wait when it stops, and an interrupt ends it.
+    // Interrupt this thread to skip the first wait in Kafka's shutdown: up to five minutes for its controller, which may have failed too.
     Thread.currentThread().interrupt();
     stop();
     if (Thread.interrupted()) {

@@ -12,7 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports on the loopback address that stay the same after a restart. */
+/** Finds free TCP ports on the loopback address, and can remember a port across restarts. */
 public final class FreePort {
   // These ports are below the ones that Linux, macOS and Windows use for outgoing connections. Such
   // a connection could take the port after this check and before the server starts.
@@ -41,7 +41,7 @@ public final class FreePort {
   }
 
   /**
-   * Leaves a closed connection on the port. Linux then refuses binds without {@code SO_REUSEADDR}.
+   * Reserves the port by leaving a connection in TIME_WAIT on it. Linux then refuses binds without {@code SO_REUSEADDR}.
    */
   @SuppressWarnings("try") // The client only has to be open.
   static void reserve(int port) throws IOException {
@@ -72,7 +72,7 @@ public final class FreePort {
     }
   }
 
-  /** Like {@link #preferredOrAny}, for the port in a file. Writes the result into the file. */
+  /** Returns the port saved in the file if it is free. Otherwise saves and returns another free port. */
   static int remembered(Path file) throws IOException {
     String last = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
     int port = preferredOrAny(parse(last));

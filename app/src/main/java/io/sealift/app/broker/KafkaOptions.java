@@ -36,9 +36,8 @@ public final class KafkaOptions {
   private @Nullable Path config;
 
   /**
-   * Returns the settings of a role, with the address and the rights that the options name.
-   *
-   * @param rights the rights if the options name none; empty for those of the role
+   * Returns a role's Kafka settings, with the broker address and the credentials overridden by these command-line options.
+ * @param rights the certificate directory to use without {@code --admin-config}; empty to keep the role's credentials
    * @throws CommandFailure with {@code USAGE} if a client property has a forbidden value
    */
   public KafkaSettings applyTo(KafkaSettings role, Optional<Path> rights)
@@ -53,14 +52,14 @@ public final class KafkaOptions {
   }
 
   /**
-   * The settings of all clients.
+   * Returns the Kafka client settings that these options describe.
    *
    * @throws CommandFailure if there is no address, or a property has a forbidden value
    */
   public KafkaSettings kafka() throws IOException, CommandFailure {
     try {
       Map<String, String> properties = properties();
-      // As in Kafka's own tools, the option wins. The file of 'sealift up' has an address.
+      // As in Kafka's own tools, --bootstrap-servers overrides the address in the properties file.
       @Nullable String inFile = properties.remove("bootstrap.servers");
       @Nullable String addresses = servers == null ? inFile : servers;
       if (addresses == null) {

@@ -50,7 +50,7 @@ record LocalServiceCheck(Role role, Optional<Path> file, List<NetworkPathProbe> 
                 hasTls ? Optional.of(NetworkChecks.anyCertificate()) : Optional.empty()));
   }
 
-  /** Asks for a page that needs no login. */
+  /** Sends an unauthenticated HTTP GET to a service on this machine, trusting any certificate. */
   static BufferedResponse get(String bindHost, int port, boolean hasTls, String path)
       throws IOException, InterruptedException {
     URI url = URI.create((hasTls ? "https://" : "http://") + here(bindHost, port) + path);

@@ -125,7 +125,7 @@ record LoginChecks(
               .map(LoginChecks::withRouter)
               .toList();
     }
-    // A proxy for plain HTTP has no tunnel to check. The request that follows tests it.
+    // Skip the network checks behind a plain HTTP proxy, which offers no tunnel to probe. The next API request tests that proxy.
     return server.forwarder().isPresent()
         ? List.of()
         : NetworkChecks.along(way, "the API", PortKind.API, server.trust());

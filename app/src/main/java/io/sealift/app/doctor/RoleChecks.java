@@ -71,8 +71,7 @@ final class RoleChecks {
   }
 
   /**
-   * Starts the checks of a trial's sites. They skip the ports, because a trial chooses its own, and
-   * the login check shows whether it runs.
+   * Starts the checks of each site of a trial cluster ({@code sealift up}). Ports are not checked, because a trial cluster picks them itself, and the login check shows whether it runs.
    */
   void startInTrial(TrialLayout trial) throws IOException {
     isTrial = true;
@@ -90,7 +89,7 @@ final class RoleChecks {
       try {
         Properties given = file.isPresent() ? Role.read(file.get()) : new Properties();
         report.learn(given);
-        // The package has a file for each role, which names no Kafka until it is set up.
+        // Skip a role that is not set up. The Debian package installs a settings file for every role, but without a Kafka address.
         if (!role.isSetIn(given)
             && !role.isSetIn(environment)
             && !given.containsKey("kafka.bootstrap-servers")) {
@@ -256,7 +255,7 @@ final class RoleChecks {
     } else {
       list.add(CheckResult.notChecked("ready", "the agent's store and keys"));
     }
-    // The notes of a stopped agent may name certificates that have been replaced.
+    // Ignore a stopped agent's saved diagnostic state: it may name outdated certificates.
     Optional<DiagnosticState> current = runs ? notes : Optional.empty();
     var sources = current.map(DiagnosticState::sources).orElse(List.of());
     if (!isKafkaDown) {

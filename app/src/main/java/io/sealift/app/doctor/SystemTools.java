@@ -97,7 +97,7 @@ final class SystemTools {
           ? Optional.of(stopped(name))
           : Optional.empty();
     }
-    // The journal also contains the faults of earlier starts, which may be fixed by now.
+    // Read only the log of the unit's last start, because earlier errors may be fixed by now.
     String start = "INVOCATION_ID=" + unit.get("InvocationID");
     String log =
         output("journalctl", "-q", "-o", "cat", "-n", "50", start, "+", "_SYSTEMD_" + start);
@@ -108,7 +108,7 @@ final class SystemTools {
             "fix the cause, then run: systemctl restart " + name));
   }
 
-  /** The program's last error, or else the first one of systemd. */
+  /** Finds the cause of a failure in a unit's log: Sealift's last error, or else systemd's first. */
   static String cause(String log) {
     return log.lines()
         .filter(line -> line.startsWith(ERROR))

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * The settings and certificates that the head office's backup contains.
  *
- * @param sites by the name of their part
+ * @param sites the sites to back up, keyed by the name of their section in the backup
  * @param authority the directory of the online authority, if the coordinator has one
  */
 public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path> authority)
@@ -30,7 +30,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   /** The name of the backup part with an installed site's settings. */
   public static final String SETTINGS = "settings";
 
-  /** The name of the backup part of a trial's site is this prefix plus the region. */
+  /** In the backup of a trial cluster, each site's section is named by this prefix plus the region. */
   public static final String OF_TRIAL = SETTINGS + "-";
 
   /** The name of the backup part for a certificate authority outside any site's directory. */
@@ -39,7 +39,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   /** The prefix of certificate files within a backup part. */
   public static final String TLS = "tls/";
 
-  /** A coordinator whose settings are elsewhere, as in a container, saves only its authority. */
+  /** Selects the files that a coordinator backs up: its site's settings and certificates. If it has no standard settings file, as in a container, only its certificate authority is selected. */
   public static BackedUpSiteFiles of(CoordinatorSettings coordinator, Optional<Path> config) {
     Optional<Path> site =
         config
@@ -62,7 +62,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
         coordinator.authority().map(AuthoritySettings::directory));
   }
 
-  /** Fails if the machine has lost its settings or its authority, so that the good backups stay. */
+  /** Reads the files to back up. Fails if the machine has lost its settings or its authority, so that an incomplete backup cannot displace the good ones. */
   @Override
   public Map<String, BackupContents> read() throws IOException {
     Map<String, BackupContents> parts = new HashMap<>();
@@ -99,7 +99,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
         .toList();
   }
 
-  /** Returns the files by name, without locks and unfinished ones. */
+  /** Reads the files of a certificate directory, keyed by their name in the backup. Skips lock files and half-written files. */
   public static Map<String, byte[]> certificatesIn(Path directory) throws IOException {
     Map<String, byte[]> files = new HashMap<>();
     if (Files.isDirectory(directory)) {

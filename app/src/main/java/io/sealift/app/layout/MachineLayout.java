@@ -37,10 +37,10 @@ public record MachineLayout(Path settings, Path data) {
   public static final MachineLayout PACKAGE =
       new MachineLayout(Path.of("/etc/sealift"), Path.of("/var/lib/sealift"));
 
-  /** The directory of this machine's agent among the certificates. */
+  /** The name of the subdirectory of {@code tls} that holds the local agent's certificate. */
   public static final String AGENT = "agent";
 
-  /** Among the settings, the directory with the key ring's password. */
+  /** The subdirectory of the settings directory that holds the key ring's password. */
   private static final String KEY_RING = "key-ring";
 
   /**
@@ -77,8 +77,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Makes this thread act as the user of the package's services, who controls their directories.
-   * Does nothing for another layout, or without root.
+   * Makes this thread access files as the Unix user of the Debian package's services, until the result is closed. Does nothing for a custom directory, or if the process is not root.
    */
   public ActingUser.Scope actAsServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
@@ -86,8 +85,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Like {@link #actAsServices}, but first makes the service user the owner of files that an
-   * operator has copied in as root.
+   * Makes the services' Unix user the owner of files that an operator has copied in as root. Then makes this thread access files as that user, until the result is closed.
    */
   public ActingUser.Scope handOverToServices() throws IOException {
     Optional<ServiceUser> services = serviceUser();
@@ -102,8 +100,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Creates the missing directories of the machine and of its roles. Gives empty ones to the
-   * services.
+   * Creates the missing directories of the machine and of its roles. Makes the services' Unix user the owner of the roles' empty directories.
    */
   public void createDirectories(Collection<Path> ofRoles) throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
@@ -153,8 +150,7 @@ public record MachineLayout(Path settings, Path data) {
   }
 
   /**
-   * Writes the file only if its text differs. So a trial on a full disk reaches Kafka's start,
-   * which explains what to do.
+   * Writes the file only if its text differs. So on a full disk, {@code sealift up} does not fail here, but at Kafka's start, which has a more helpful error message.
    */
   public static void writeIfChanged(Path file, String text) throws IOException {
     writeIfChanged(file, text.getBytes(StandardCharsets.UTF_8));
@@ -225,7 +221,7 @@ public record MachineLayout(Path settings, Path data) {
     Map<Role, Path> files = Role.configuredIn(settings);
     String agent = files.containsKey(Role.AGENT) ? Files.readString(files.get(Role.AGENT)) : "";
     if (otherHome(agent).isPresent()) {
-      // The agent's file is the last one, so an interrupted change is repeated.
+      // Rewrite the agent's file last: its old paths reveal the move, so the next run repeats an interrupted rewrite.
       for (Path file : files.values()) {
         writeSettings(file, rewritePaths(agent, Files.readString(file)));
       }

@@ -48,7 +48,7 @@ public enum Role {
     return Stream.of(values()).map(role -> role.fileIn(directory)).toList();
   }
 
-  /** Returns the roles with their files. */
+  /** Returns the roles that are configured in the directory, each with its settings file. */
   public static Map<Role, Path> configuredIn(Path directory) throws IOException {
     Map<Role, Path> found = new EnumMap<>(Role.class);
     for (Role role : values()) {
@@ -104,7 +104,7 @@ public enum Role {
     };
   }
 
-  /** Names the file, if there is one, before each problem of its settings. */
+  /** Converts invalid settings to a usage error. Each problem is prefixed with the file's name, if any. */
   public static CommandFailure invalid(Optional<Path> file, ConfigException cause) {
     String prefix = file.map(name -> name + ": ").orElse("");
     return CommandFailure.usage(

@@ -25,8 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings of one role, while a command changes them. Comments and all other lines stay. A
- * missing file starts as the one that the package installs. Confined to one thread.
+ * Edits the properties file of one role, preserving comments and unchanged lines. If the file is missing, editing starts from the Debian package's template. Confined to one thread.
  */
 public final class SettingsFile {
   public static final String STORE = "agent.store-directory";
@@ -87,19 +86,19 @@ public final class SettingsFile {
         .strip();
   }
 
-  /** Empty if the role has no such setting. */
+  /** Returns the declaration of the named setting; empty if the role has no such setting. */
   public Optional<ConfigKey<?>> key(String name) {
     return role.keys().stream().filter(key -> key.name().equals(name)).findFirst();
   }
 
-  /** Replaces the line of the setting, else its example in a comment. Else adds a line. */
+  /** Sets a value by replacing the setting's line, or else its commented-out example. Appends a line if neither exists. */
   public void set(String name, Object value) {
     String line = name + " = " + escaped(value.toString());
     for (String start : List.of("[ \\t]*", "#")) {
       Matcher old =
           Pattern.compile("(?m)^" + start + Pattern.quote(name) + "[ \\t=:].*$").matcher(text);
       if (old.find()) {
-        // A file may have the setting twice, and its last line counts.
+        // Replace every active line of the setting, because a later duplicate would win.
         String replacement = Matcher.quoteReplacement(line);
         text = start.equals("#") ? old.replaceFirst(replacement) : old.replaceAll(replacement);
         return;
@@ -141,7 +140,7 @@ public final class SettingsFile {
   }
 
   /**
-   * The user's directory for backups. Unlike the others, it is never created, and may be missing.
+   * Returns the configured backup directory, if any. Set-up never creates it, so it may not exist.
    */
   Optional<Path> backupDirectory() throws IOException {
     String path = get(CoordinatorSettings.BACKUP_DIRECTORY.name());

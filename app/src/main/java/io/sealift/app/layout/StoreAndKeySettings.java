@@ -35,7 +35,7 @@ public final class StoreAndKeySettings {
   public static final String URL = BucketConfig.URL.name();
   static final String CREDENTIALS = BucketConfig.CREDENTIALS.name();
 
-  /** The names of the settings that a region loses when it leaves its bucket. */
+  /** The names of the S3 settings, which are removed when a region's store changes to a directory. */
   public static final List<String> OF_BUCKET =
       BucketConfig.KEYS.stream().map(ConfigKey::name).toList();
 
@@ -88,7 +88,7 @@ public final class StoreAndKeySettings {
     return files;
   }
 
-  /** Empty if the store is a directory. */
+  /** Returns the S3 bucket's settings; empty if the store is a directory. */
   public Optional<BucketSettings> bucket() {
     return BucketConfig.of(values);
   }
@@ -103,8 +103,7 @@ public final class StoreAndKeySettings {
   }
 
   /**
-   * Tries the bucket and Vault, if the region has them. Leaves nothing behind, and does not wait
-   * for them.
+   * Tests access to the region's S3 bucket and Vault, if configured. Leaves no test data behind, and fails instead of waiting if one is unreachable.
    *
    * @param agents how many agents will run
    * @throws IOException with one line for the user
@@ -156,7 +155,7 @@ public final class StoreAndKeySettings {
     Optional<StoreId> wanted;
     String from;
     try (StoreLocation before = RegionAgentSettings.storeLocation(oldDirectory, old.bucket())) {
-      // A store that no cluster has accepted has no images.
+      // Ignore an old store that never belonged to a cluster, because it has no images to lose.
       wanted =
           before
               .identity()
@@ -164,7 +163,7 @@ public final class StoreAndKeySettings {
               .map(StoreIdentity::storeId);
       from = before.toString();
     } catch (StoreException e) {
-      // The old server may be gone. The agent still refuses a wrong store.
+      // Skip the check, because the old store's server may be gone. The agent still refuses a wrong store.
       return;
     }
     try (StoreLocation after = RegionAgentSettings.storeLocation(directory, bucket())) {

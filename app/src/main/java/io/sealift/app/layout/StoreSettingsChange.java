@@ -100,17 +100,16 @@ public record StoreSettingsChange(
   }
 
   /**
-   * Tries the new settings. Meanwhile, new credentials are in a private temporary file.
-   *
-   * @throws ConfigException if the new settings are invalid
-   * @throws E if the trial rejects them
+   * Runs a check on the unsaved settings. During the check, new S3 credentials are kept in a private temporary file.
+ * @throws ConfigException if the new settings are invalid
+ * @throws E if the check rejects the settings
    */
   public <T, E extends Exception> T tryOut(SettingsCheck<T, E> trial)
       throws IOException, ConfigException, E {
     if (credentials.isEmpty()) {
       return trial.run(new StoreAndKeySettings(settings));
     }
-    // Only root can write the temporary directory of root's set-up.
+    // Use /tmp while acting as the service user, who cannot write root's temporary directory.
     Path file =
         ActingUser.isSwitched()
             ? Files.createTempFile(Path.of("/tmp"), "sealift-", "")
@@ -125,7 +124,7 @@ public record StoreSettingsChange(
     }
   }
 
-  /** Tells the user which variables were saved in this directory. */
+  /** Returns a message that lists the AWS environment variables saved in the directory, if any. */
   public Optional<String> notice(Path directory) {
     if (variables.isEmpty()) {
       return Optional.empty();

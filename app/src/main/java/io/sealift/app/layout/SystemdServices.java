@@ -58,7 +58,7 @@ public record SystemdServices(MachineLayout layout) {
   public void stop(List<SettingsFile> roles)
       throws IOException, InterruptedException, CommandFailure {
     if (canStart()) {
-      // Kafka is the first role. The others stop faster while it runs.
+      // Stop in reverse order, Kafka last, because the other roles stop faster while it runs.
       for (int i = roles.size() - 1; i >= 0; i--) {
         require("stop", roles.get(i).role().service());
       }
@@ -139,7 +139,7 @@ public record SystemdServices(MachineLayout layout) {
     return new String(show.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
   }
 
-  /** Lets the services write the directories of restored settings, once they are enabled. */
+  /** Writes the systemd drop-ins that let each service write the directories in its restored settings. */
   @SuppressWarnings("try") // The scope only has to be open.
   public void allowDirectories() throws IOException {
     try (ActingUser.Scope root = ActingUser.enterRoot()) {

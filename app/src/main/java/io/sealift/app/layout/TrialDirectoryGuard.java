@@ -53,7 +53,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
     }
   }
 
-  /** Some file systems, such as NFS, give all of a user's new files to another user. */
+  /** Whether the directory belongs to another user. The owner that this user's new files get does not count as another user, because file systems such as NFS can remap owners. */
   private static boolean isForeign(Path directory) throws IOException {
     Path parent = Directories.of(directory);
     return Directories.isForeign(directory)
@@ -65,7 +65,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
    * error would not name the file.
    */
   private static void requireWritable(Path file) throws IOException {
-    // Kafka makes some of its own files read-only.
+    // Refuse only files that root owns, because Kafka makes some of its own files read-only.
     if (Files.isRegularFile(file) && !Files.isWritable(file) && isOfRoot(file)) {
       throw new IOException(
           "cannot write %s: it belongs to root; run chown -R on the cluster's directory"
@@ -83,8 +83,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Refuses a directory that the user did not name, unless it is new or has the user's mark. A
-   * checkout or an archive can bring a {@code .sealift} along, whose files then belong to the user.
+   * Refuses the default {@code .sealift} directory, unless it is new or this user's {@code sealift up} has marked it as trusted. Ownership is no proof, because a Git checkout or an unpacked archive can contain a malicious {@code .sealift}.
    *
    * @throws CommandFailure with {@code USAGE} if the directory is not trusted
    */
@@ -92,7 +91,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
       throws IOException, CommandFailure {
     trial.requireCurrentFormat();
     Path root = trial.root();
-    // In a directory like /tmp, another user could change files and links after the check.
+    // Never trust another user's directory: its owner could change it after this check.
     boolean isTrusted =
         !Directories.isForeign(root)
             && (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)
@@ -106,7 +105,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Marks a {@code .sealift} as this user's choice. Other directories must always be named.
+   * Records that this user trusts the {@code .sealift} directory, so that later commands use it without {@code --dir}. Does nothing for a directory with another name.
    *
    * @return a warning if the choice cannot be saved
    */
@@ -129,8 +128,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * The file in the user's configuration that confirms the random mark at this place. It follows no
-   * link at the directory itself, because a planted link could choose among the user's clusters.
+   * Returns the path of the file in the user's configuration that exists if the user trusts this trial directory. Its name is a hash of the directory's location and random marker file. If the directory is a symbolic link, the link's location counts, so that a planted link to one of the user's clusters is not trusted.
    */
   private Optional<Path> receipt(Map<String, String> environment) throws IOException {
     Path mark = trial.root().resolve(MARK);
@@ -170,8 +168,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
   }
 
   /**
-   * Creates the directory, or closes it to other users. Refuses an open directory of something
-   * else, such as /tmp, and one where other users have put files.
+   * Creates the trial directory, or removes other users' access to it. Refuses a shared directory with unrelated content, such as /tmp, and a directory that contains other users' files.
    */
   public void makePrivate() throws IOException {
     Path root = trial.root().toAbsolutePath().normalize();
@@ -204,7 +201,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
       return !isOfRoot(file)
           && !Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(trial.root()));
     } catch (NoSuchFileException e) {
-      return false; // A running cluster has renamed it.
+      return false; // A running cluster has just renamed the file.
     }
   }
 
@@ -213,7 +210,7 @@ public record TrialDirectoryGuard(TrialLayout trial) {
     return Files.isSymbolicLink(directory) ? List.of() : Directories.list(directory);
   }
 
-  /** Like {@link #tryLock}, but fails if a cluster runs there. */
+  /** Locks the trial directory until the result is closed. Fails if a cluster already runs there. */
   public Closeable lock() throws IOException {
     return tryLock()
         .orElseThrow(

@@ -12,9 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where a trial cluster has its files. {@code regions/REGION} is an ordinary site. One site is the
- * server, as from {@code server init}, and the others are as from {@code join}. No method creates
- * anything.
+ * The file paths of a trial cluster, which {@code sealift up} runs on one machine. Each {@code regions/REGION} has the layout of an ordinary site, and one of these sites is the head office. No method creates a file.
  */
 public record TrialLayout(Path root) {
   /** The directory of {@code sealift up}, if the user names none. */
@@ -28,7 +26,7 @@ public record TrialLayout(Path root) {
     return root.resolve("regions");
   }
 
-  /** The address and the administrator's access key, for scripts and {@code --dir}. */
+  /** The file with the API's address and the administrator's access key, for scripts and {@code --dir}. */
   public Path clientFile() {
     return root.resolve(ClientSettings.FILE);
   }

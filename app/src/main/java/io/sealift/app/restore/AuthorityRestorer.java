@@ -18,7 +18,7 @@ record AuthorityRestorer(Path directory) implements PartRestorer {
 
   @Override
   public void restore(RestoreContext run) throws IOException {
-    // A restore with --config finds the authority of a site in the site's part.
+    // If the backup has no separate section for the authority, it is in the settings section.
     String part = run.chosen().has(name()) ? name() : BackedUpSiteFiles.SETTINGS;
     run.report()
         .restoredFiles(name(), new CertificateRestorer(directory).restore(part, run), directory);

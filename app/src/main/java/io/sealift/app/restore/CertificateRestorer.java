@@ -26,8 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A directory of certificates in a backup, with the authority if it is there. The files' names
- * begin with {@code tls/}.
+ * Restores a certificate directory from a backup, including the certificate authority if it was saved. In the backup, the files' names begin with {@code tls/}.
  */
 record CertificateRestorer(Path directory) {
   private static final String PREFIX = BackedUpSiteFiles.TLS;
@@ -93,7 +92,7 @@ record CertificateRestorer(Path directory) {
     return restored;
   }
 
-  /** An operator's own certificate may be directly in the directory, which only root can write. */
+  /** Writes a restored file. A file directly in {@code /etc/sealift/tls}, such as an operator's own certificate, is written as root, because only root can write there. */
   private void write(Path file, byte[] content) throws IOException {
     if (Directories.of(file).equals(MachineLayout.PACKAGE.certificates())) {
       MachineLayout.PACKAGE.writeSettings(file, content);
@@ -127,7 +126,7 @@ record CertificateRestorer(Path directory) {
           newer.map(backup -> backup.part(part)).orElse(new BackupContents(Map.of()));
       Set<X509Certificate> trusted = trustedIn(later);
       if (trusted.isEmpty()) {
-        // The machine had lost its certificates, or was another one.
+        // Skip this backup: it has no certificates, or belongs to another cluster.
         continue;
       }
       if (trusted.equals(trustedIn(saved))) {

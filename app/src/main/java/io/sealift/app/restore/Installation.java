@@ -67,7 +67,7 @@ record Installation(
     return MachineLayout.PACKAGE.handOverToServices();
   }
 
-  /** Returns the parts besides the sites' settings. */
+  /** Returns the restorers of everything but the settings: the journal, the authority and key rings. */
   List<PartRestorer> parts() throws IOException, CommandFailure {
     List<PartRestorer> parts = new ArrayList<>();
     Optional<CoordinatorSettings> coordinator = coordinator();
@@ -110,7 +110,7 @@ record Installation(
     }
   }
 
-  /** Returns the file of each process with the role; empty means only the environment. */
+  /** Returns the settings file of each process that has this role. An empty element means a process that is configured only by environment variables. */
   private List<Optional<Path>> sources(Role role) throws IOException {
     if (sites.isEmpty() && files.isEmpty()) {
       return role.isSetIn(environment) ? List.of(Optional.empty()) : List.of();
@@ -141,7 +141,7 @@ record Installation(
   }
 
   /**
-   * Returns the commands after a restore.
+   * Returns the shell commands that the user should run after a restore.
    *
    * @param program how the user calls this program
    * @param confirm whether the journal is a restored one

@@ -74,16 +74,16 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
         throw CommandFailure.refused(
             "a coordinator is running: stop all coordinators, and run this command again");
       }
-      // If the backed-up topic now reads as empty, its file is truncated and takes no records.
+      // Recreate the topic, unless it is new and empty. If the very topic that was backed up reads as empty, its log file is truncated and accepts no records.
       if (!isEmpty || savedExtent(contents).topicId().equals(extent.orElseThrow().topicId())) {
         recreate(journal, records.summary());
       }
       restoreSecrets(contents, run);
       restoreBackups(run, true);
-      // If the restore fails from here on, coordinators and backups refuse the journal.
+      // Raise the expected generation now, so that coordinators and backups refuse a half-restored journal.
       JournalHighWaterMark.open(files.journalMark())
           .recordGeneration(Collections.max(List.of(seen, records.summary().generation())).next());
-      // Write the key first, because a repeated restore keeps an intact journal and adds no key.
+      // Save the administrator's new access key before the journal: once the journal is complete, a repeated restore creates no key.
       Account.StoredAccessKey key = newAdministratorKey();
       try {
         records.writeTo(journal, seen(), key, run.now());
@@ -123,7 +123,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
         replicas);
   }
 
-  /** Whether the journal in Kafka has all that the backup and this coordinator know. */
+  /** Whether the journal in Kafka is at least as new as the backup, and as the last generation that this coordinator has seen. */
   private boolean isWhole(
       JournalTopic.OffsetRange extent,
       JournalSummary present,
@@ -164,7 +164,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     }
   }
 
-  /** Returns the chosen or the newest backup, if its secrets open the journal. */
+  /** Returns the contents of a backup with a {@code secrets.key} that decrypts the journal's secrets. Tries the newest backup, then the one that the user chose. */
   private BackupContents fitting(JournalSummary journal, RestoreContext run)
       throws IOException, CommandFailure {
     for (OpenedBackup backup : List.of(run.newest(NAME), run.chosen())) {
@@ -178,12 +178,11 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Puts the backup's secrets first in the file. The present secrets stay as last lines: a start
-   * without a data directory created them, so they do not open the journal.
+   * Rewrites {@code secrets.key} with the backup's keys first and the existing keys last. The existing keys cannot decrypt the journal's secrets, because a coordinator generated them after it had lost its data directory.
    */
   private void replaceSecrets(BackupContents contents, RestoreContext run) throws IOException {
     Directories.createMissingPrivate(files.directory());
-    // Restore this key first, because a repeated restore stops if it finds the right secrets.
+    // Restore the administrator's access key first, because a repeated restore skips this method once secrets.key is correct.
     restoreAdministrator(contents, run);
     List<String> all =
         Stream.concat(HeadOfficeBackup.keysIn(contents.text(SECRETS)).stream(), secrets().stream())
@@ -209,7 +208,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
     return JournalHighWaterMark.open(files.journalMark()).newest();
   }
 
-  /** Returns the valid lines of the file. */
+  /** Returns the valid keys in the coordinator's {@code secrets.key}; none if the file is missing. */
   private List<String> secrets() throws IOException {
     return Files.exists(files.secrets())
         ? HeadOfficeBackup.keysIn(Files.readString(files.secrets(), StandardCharsets.ISO_8859_1))
@@ -217,7 +216,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Appends the backup's secrets to the file. The present first key stays first, because other
+   * Appends the backup's keys to {@code secrets.key}. The present first key stays first, because other
    * coordinators may have only that key.
    */
   private void restoreSecrets(BackupContents contents, RestoreContext run) throws IOException {
@@ -251,9 +250,7 @@ record JournalRestorer(CoordinatorFiles files, short replicas, RestoreKafkaConne
   }
 
   /**
-   * Brings back the public recovery key and the backups of the key rings. A successor of the saved
-   * key stays, because the saved one may be stolen. So does an unrelated key, if its journal is
-   * kept.
+   * Restores the public recovery key and the backups of the key rings. Keeps this machine's recovery key if it has replaced the backup's key, which may be stolen. Also keeps an unrelated recovery key, unless the journal is replaced.
    */
   private void restoreBackups(RestoreContext run, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = run.chosen().recovery();

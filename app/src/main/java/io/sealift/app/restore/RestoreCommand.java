@@ -41,7 +41,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code restore}: brings back the missing parts of this machine. */
+/** {@code restore}: restores the head office's missing settings, journal and keys from a backup. */
 @Command(
     name = "restore",
     description = {
@@ -75,7 +75,7 @@ public final class RestoreCommand extends Subcommand {
   private @Nullable String host;
 
   @Override
-  @SuppressWarnings("try") // The stop and the scope only have to be open.
+  @SuppressWarnings("try") // The try block never refers to its resources.
   protected void run() throws IOException, InterruptedException, CommandFailure {
 
     host = host == null ? null : HostOptions.ofServer(host, printout::line);
@@ -125,7 +125,7 @@ public final class RestoreCommand extends Subcommand {
         .forEach(printout::line);
   }
 
-  /** Finds this machine's roles. On a new machine, only the backup knows them. */
+  /** Restores the sites' settings, and returns the installation that they describe. On a new machine, only these settings tell which roles to restore. */
   private Installation withSettings(Installation found, RestoreContext run)
       throws IOException, InterruptedException, CommandFailure {
     Installation installation = found;
@@ -150,8 +150,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   /**
-   * Adds the sites whose directories a trial has lost. The backup names them, so a region that was
-   * removed before does not come back.
+   * Returns the installation of a trial cluster, including the sites that are in the backup but no longer on disk. A region that was removed before the backup does not come back.
    */
   private Installation withSavedSites(TrialLayout trial, KafkaOptions kafka, RestoreContext run)
       throws IOException, CommandFailure {
@@ -171,7 +170,7 @@ public final class RestoreCommand extends Subcommand {
     return Installation.ofTrial(trial, regions, kafka);
   }
 
-  /** Sites of another cluster would not work in this trial, and a second server would stop it. */
+  /** Refuses a backup of another cluster. Its sites would not work in this trial cluster, and a second head office would prevent the start. */
   private void requireSameCluster(TrialLayout trial, Set<RegionId> regions, RestoreContext run)
       throws IOException, CommandFailure {
     CertificateRestorer own =
@@ -199,7 +198,7 @@ public final class RestoreCommand extends Subcommand {
       SealedBackup.read(newest);
       return newest;
     } catch (IOException e) {
-      // An older backup lacks decisions, so only the user may choose it.
+      // Only suggest the older backup instead of using it, because it lacks recent changes.
       Path intact = directory.list().stream().findFirst().orElseThrow(() -> e).file();
       throw new IOException("%s; the newest intact one is %s".formatted(e.getMessage(), intact), e);
     }

@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /**
  * Connects a restore to the Kafka that holds the journal. If this machine has the broker, a restore
- * uses its rights, and runs it in this process while it is stopped.
+ * authenticates with the broker's certificate, and starts the broker in this process unless it is already running.
  *
  * @param broker the settings of this machine's broker
  */
@@ -28,7 +28,7 @@ record RestoreKafkaConnector(
     Optional<TrialLayout> trial,
     KafkaOptions options) {
 
-  /** Kafka is available until this is closed. */
+  /** The settings to reach Kafka. Closing stops the broker if the restore has started it. */
   record Connection(KafkaSettings settings, Closeable end) implements Closeable {
     @Override
     public void close() throws IOException {
@@ -43,7 +43,7 @@ record RestoreKafkaConnector(
     if (trial.isPresent() && broker.isPresent()) {
       Optional<Closeable> lock = new TrialDirectoryGuard(trial.get()).tryLock();
       if (lock.isPresent()) {
-        // Another program may have taken the port of a stopped trial.
+        // Use any free port, because another program may have taken the stopped cluster's port.
         BrokerConfig own = broker.get().onPort(FreePort.any());
         return run(own, replace, settings.at(own.host() + ":" + own.port()), lock.get());
       }

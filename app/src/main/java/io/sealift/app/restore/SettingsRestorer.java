@@ -19,13 +19,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The settings and certificates of a machine's roles, with the authority if it is here. */
+/** Restores the settings and certificates of a machine's roles, and its authority if it had one. */
 record SettingsRestorer(MachineLayout layout, String name) implements PartRestorer {
   static SettingsRestorer of(TrialLayout trial, RegionId region) {
     return new SettingsRestorer(trial.site(region), BackedUpSiteFiles.OF_TRIAL + region);
   }
 
-  /** A file of the package counts as missing until its role is configured. */
+  /** Restores the missing settings and certificates. A settings file that is still the Debian package's unconfigured template counts as missing. */
   @Override
   public void restore(RestoreContext run) throws IOException, CommandFailure {
     BackupContents saved = run.chosen().part(name);
@@ -50,9 +50,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements PartRestor
   }
 
   /**
-   * Refuses to add the files of the head office to another machine, because they have the
-   * authority's key. A machine that was set up again lacks no file, so its other parts are
-   * restored.
+   * Refuses to restore the head office's files onto a machine that is set up as another site, because they include the authority's private key. The check passes if no file would be added, as on a reinstalled head office.
    */
   private void requireOwn(BackupContents saved) throws IOException, CommandFailure {
     if (Role.configuredIn(directory()).isEmpty()) {
@@ -71,7 +69,7 @@ record SettingsRestorer(MachineLayout layout, String name) implements PartRestor
   }
 
   /**
-   * Whether the site may be restored to another directory. Only a trial may, as it has no services.
+   * Whether the site may be restored to another directory. Only a site of a trial cluster may, because it has no systemd services.
    */
   private boolean canMove() {
     return name.startsWith(BackedUpSiteFiles.OF_TRIAL);

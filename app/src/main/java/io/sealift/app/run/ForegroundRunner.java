@@ -22,9 +22,9 @@ public final class ForegroundRunner {
    *     existing loggers, because the checks before a start may have created some
    */
   public static void prepare(String configuration) {
-    // A service may encrypt for the first time while it stops, for example a backup.
+    // Register the cipher's hook now, because the first encryption, such as a backup's, may happen during shutdown.
     AeadEngine.registerShutdownHook();
-    // Java's own handler bypasses the log, and so 'region logs' and the report of the doctor.
+    // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, defect) ->
             LoggerFactory.getLogger(ForegroundRunner.class)
@@ -65,7 +65,7 @@ public final class ForegroundRunner {
     Runtime.getRuntime().exit(1);
   }
 
-  // Without halt, the exit code would be that of the signal, even after a clean stop.
+  // Ends with Runtime.halt, because otherwise the exit code would be that of the signal, even after a clean stop.
   @SuppressWarnings("IllegalCatch") // AutoCloseable declares no narrower type.
   private static void stop(AutoCloseable service, int wanted, PrintWriter err) {
     int exitCode = wanted;

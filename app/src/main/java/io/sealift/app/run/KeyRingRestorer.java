@@ -49,7 +49,7 @@ public record KeyRingRestorer(
   private static final long STORE_SECONDS = 10;
 
   /**
-   * Returns the key ring of the agent that has these settings.
+   * Creates the restorer for the key ring of the agent that has these settings.
    *
    * @throws ConfigException if the agent's settings are missing or invalid
    */
@@ -61,7 +61,7 @@ public record KeyRingRestorer(
         agent.region(), agent.keys(), agent.storeDirectory(), agent.bucket());
   }
 
-  /** Returns the key ring of an agent with these settings and directories. */
+  /** Creates the restorer for the key ring of an agent with these settings and directories. */
   public static KeyRingRestorer of(
       RegionId region, StoreAndKeySettings settings, Path ring, Path store) {
     return new KeyRingRestorer(region, settings.keys(ring), store, settings.bucket());
@@ -84,13 +84,13 @@ public record KeyRingRestorer(
     return SavedKeyRings.PREFIX + region;
   }
 
-  /** Whether a failure is one of Vault or a bucket, which says nothing about the key ring. */
+  /** Whether the failure is an outage of Vault or S3, rather than a problem of the key ring itself. */
   public static boolean isOutage(IOException failure) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .anyMatch(cause -> cause instanceof KmsException keys && keys.isOutage());
   }
 
-  /** Whether there is a readable ring of the region. Throws only in an outage. */
+  /** Whether the region has a readable key ring. Throws only if Vault or S3 is unavailable. */
   public boolean opens() throws IOException {
     try {
       return ring().isPresent();
@@ -131,8 +131,7 @@ public record KeyRingRestorer(
   }
 
   /**
-   * Returns the store's cluster, if its marker names one. A store that is damaged or hangs must not
-   * prevent the restore of its keys.
+   * Returns the id of the cluster that owns the store. The set is empty if the store names none, is damaged or hangs, so that such a store cannot block the restore of the keys.
    */
   public Set<String> cluster() throws IOException, InterruptedException {
     FutureTask<Optional<ClusterId>> read =
@@ -178,14 +177,14 @@ public record KeyRingRestorer(
                   : "the backup has nothing that it lacks; sealift status shows whether it is"
                       + " outdated");
     }
-    // The journal's restore has given the coordinator this recovery key, or kept a successor.
+    // After a journal restore, pin the backup's recovery key at this site, because the coordinator now uses that key or its successor.
     if (run.report().needsConfirmation()) {
       PinnedRecoveryKey.besideRing(keys.directory()).pin(run.chosen().key().publicHalf());
     }
   }
 
   /**
-   * Merges the key ring that a join has delivered. New data then gets new key versions.
+   * Merges the backed-up key ring that {@code sealift join} has received into the local one. Retires its key versions, so that new data is encrypted under new ones.
    *
    * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
    * @throws IOException if the ring belongs to another region

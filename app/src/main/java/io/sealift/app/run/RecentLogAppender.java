@@ -8,7 +8,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
-/** Keeps short lines for {@code region logs}, in any format of the log. */
+/** Keeps recent log events in memory as one-line texts, which {@code sealift region logs} shows. */
 public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
   @Override
   protected void append(ILoggingEvent event) {
@@ -17,7 +17,7 @@ public final class RecentLogAppender extends AppenderBase<ILoggingEvent> {
     line.add(event.getInstant().truncatedTo(ChronoUnit.SECONDS) + " " + event.getLevel())
         .add(event.getFormattedMessage());
     if (event.getKeyValuePairs() != null) {
-      // An audit record is in the log while its file takes no writes. It must stay at the site.
+      // Leave out audit records, which must not leave the site. They are logged only while the audit file cannot be written.
       event.getKeyValuePairs().stream()
           .filter(pair -> !pair.key.equals("audit"))
           .forEach(pair -> line.add(pair.key + "=" + pair.value));

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** One role in the foreground, configured by a file and the environment. */
+/** The base of the commands that run a broker, coordinator or agent in the foreground, configured by a file and the environment. */
 abstract class RoleCommand extends Subcommand {
   private final Role role;
 

@@ -1,6 +1,5 @@
 /**
- * Acts as one role with its settings: runs it in the foreground, or opens an agent's key ring for a
- * backup.
+ * The commands that run a broker, coordinator or agent in the foreground, with their logging. Also restores an agent's key ring from a backup.
  */
 @NullMarked
 package io.sealift.app.run;

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** The host names and addresses of roles, as {@code NAME=HOST,HOST}. */
+/** Parses and validates {@code --host} options: a single host, or a role's hosts as {@code NAME=HOST,HOST}. */
 public final class HostOptions {
   private static final Pattern NAME =
       Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
@@ -24,7 +24,7 @@ public final class HostOptions {
   private HostOptions() {}
 
   /**
-   * The hosts of each name.
+   * Parses {@code NAME=HOST,HOST} options into the hosts of each role name.
    *
    * @throws CommandFailure if an option has another form, or names an unknown role
    */
@@ -70,7 +70,7 @@ public final class HostOptions {
   }
 
   /**
-   * Checks the host of a server. Its own roles work without the name, so DNS may follow later.
+   * Validates and normalizes the head office's {@code --host}. A name that does not resolve yet causes only a message to {@code notes}, because the local services do not need it.
    *
    * @throws CommandFailure with {@code USAGE} for a malformed host or a wildcard address
    */

@@ -146,8 +146,7 @@ public final class InitCertificates extends Subcommand {
   }
 
   /**
-   * Whether {@code --host} only adds loopback names. That needs no {@code --rotate}, so the
-   * containers of 0.1.0 start with a later compose file, which publishes the brokers there.
+   * Whether {@code --host} only adds loopback names. Such a certificate is reissued without {@code --rotate}, so that a cluster created by release 0.1.0 starts with a newer Compose file, which publishes the brokers on localhost.
    */
   private static boolean gainsLoopback(
       RoleCertificate role, String name, Map<String, Set<String>> given) throws IOException {

@@ -31,12 +31,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The requests of a machine that joins. The token goes only to a server with a certificate of the
+ * Calls the coordinator's API for a machine that joins the cluster. The token goes only to a server with a certificate of the
  * authority that the token pins.
  *
- * @param authorities all that the cluster trusts
+ * @param authorities the certificate authorities that the cluster trusts
  * @param key this machine's key; only its public half is sent
- * @param login goes with each use of the token, because only the first use can create the access
+ * @param login the request for the user's access key. It is sent with each use of the token, because only the first use can create the access
  *     key
  */
 record JoinClient(

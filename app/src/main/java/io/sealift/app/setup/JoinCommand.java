@@ -132,7 +132,7 @@ public final class JoinCommand extends Subcommand {
     }
   }
 
-  /** Points a joined site to the server's new address. Its certificate replaces the token. */
+  /** Points a joined site to the head office's new address. This needs no join token. */
   private void follow(MachineLayout layout, URI server)
       throws IOException, InterruptedException, CommandFailure {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
@@ -174,7 +174,7 @@ public final class JoinCommand extends Subcommand {
     }
   }
 
-  /** Returns the host for other sites. Fails if this machine cannot reach Kafka. */
+  /** Returns the address at which other sites reach this agent. Fails if Kafka is unreachable. */
   private String address(SettingsFile agent, URI server) throws IOException {
     String own;
     try {

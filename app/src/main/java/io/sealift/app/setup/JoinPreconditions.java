@@ -23,14 +23,13 @@ import java.util.Optional;
  * Checks that a joining machine has the store and the keys of its region.
  *
  * @param status the coordinator's answer to the token
- * @param force whether the user says that they are lost
- * @param getsRing whether the join line brings the key ring
+ * @param force whether the user says that the store or the keys are lost
+ * @param getsRing whether the join restores the key ring from a backup
  */
 record JoinPreconditions(
     SettingsFile agent, JoinStatusJson status, boolean force, boolean getsRing) {
   /**
-   * Returns {@code store} and {@code key-ring} if the region has them, and this machine does not.
-   * Refuses that without --force.
+   * Lists which of the region's {@code store} and {@code key-ring} this machine lacks. Without {@code --force}, fails if either is missing.
    */
   List<String> lostParts(StoreAndKeySettings settings) throws IOException, CommandFailure {
     requireRoom(settings);
@@ -102,7 +101,7 @@ record JoinPreconditions(
         .formatted(directory, part.replace('-', ' '), region(), part, ifLost());
   }
 
-  /** A ring that does not open counts as lost only with --force. */
+  /** Whether this machine has the region's key ring. An unreadable key ring is an error, unless {@code --force} declares it lost. */
   private boolean hasRing(KeyRingRestorer own) throws CommandFailure {
     try {
       return own.hasRing(status.keyRingId().orElseThrow().value());

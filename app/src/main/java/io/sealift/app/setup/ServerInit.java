@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code server init}: the first site of a cluster. Each step keeps what an earlier run has done.
+ * {@code server init}: sets up the first site of a cluster. Each step keeps what an earlier run has done.
  */
 @Command(
     name = "init",
@@ -121,8 +121,7 @@ public final class ServerInit extends Subcommand {
             url,
             AccessKeyFile.openOrCreate(keyFile, new RandomIdSource()),
             Optional.of(server.authorities()));
-    // The user may have rotated the first key, and the context may have the only copy of the new
-    // one.
+    // On a repeated run, keep the saved login's access key: it may be the only copy of a key that has replaced the initial one.
     ClientSettings login = isRepeated ? contexts.withSavedKey(first, oldUrl) : first;
     try (ActingUser.Scope root = ActingUser.enterRoot()) {
       contexts.save(contexts.nameFor(login), login);
@@ -200,7 +199,7 @@ public final class ServerInit extends Subcommand {
     services.run(verb, server.agent(), () -> JoinClient.runs(agents(client, first), agentId));
   }
 
-  /** The saved key may lack the right, or be from before a restore. Then the first key is tried. */
+  /** Lists the agents with the user's saved access key. Falls back to the initial administrator key, because the saved key may lack the right or predate a restore. */
   private static List<AgentJson> agents(ApiClient saved, ApiClient first)
       throws IOException, InterruptedException {
     try {

@@ -124,7 +124,7 @@ public record ServerSetup(
     }
   }
 
-  /** The region of a machine that is a server already. */
+  /** Returns the region in this machine's settings; empty if the machine is not set up yet. */
   public static Optional<RegionId> regionOf(MachineLayout layout) throws IOException {
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     String region =
@@ -134,14 +134,13 @@ public record ServerSetup(
     return region.matches(IdFormat.NAME) ? Optional.of(new RegionId(region)) : Optional.empty();
   }
 
-  /** The server with the host that its settings have now. */
+  /** Returns this set-up with the host name from the broker's settings instead of the requested one. */
   ServerSetup asSaved() throws IOException {
     return new ServerSetup(layout, kafka.get(BrokerConfig.HOST.name()), kafka, coordinator, agent);
   }
 
   /**
-   * Gives the server this host, if it has another one. Its services stop, so that an interrupted
-   * command never leaves them running with the old one.
+   * Changes the head office's settings and certificates to {@link #host}, if they name another host. Stops the services first, so that an interrupted command never leaves them running with the old host name.
    *
    * @return lines that say what the user must do next; none without a change
    * @throws CommandFailure with {@code REFUSED} if the authority is lost, or a loopback host does
@@ -154,7 +153,7 @@ public record ServerSetup(
       return List.of();
     }
     requireAuthority();
-    // A broker for this machine alone does not listen at the new address yet.
+    // Test the new address, unless the broker is bound to 127.0.0.1 and so cannot answer there yet.
     boolean isSilent = !old.equals("127.0.0.1") && asSaved().brokerAnswers() && !brokerAnswers();
     // Refuse only loopback hosts. Others may belong to a router without hairpin NAT.
     if (isSilent && Loopback.isLoopback(host)) {
@@ -169,13 +168,13 @@ public record ServerSetup(
     replaceHost(agent, SettingsFile.KAFKA, old);
     replaceHost(coordinator, AuthoritySettings.JOIN_KAFKA.name(), old);
     keepKafkaLocal(true);
-    // A repeated command must find the same local port.
+    // Save now, so that a rerun after an interruption uses the same local broker port.
     kafka.save();
     if (agent.get(SettingsFile.HOST).equals(old)) {
       agent.set(SettingsFile.HOST, host);
     }
     kafka.set(BrokerConfig.HOST.name(), host);
-    // The broker's file is the last one, so an interrupted change is repeated.
+    // Save the broker's file last: while it has the old host, a rerun repeats the whole change.
     for (SettingsFile role : List.of(agent, coordinator, kafka)) {
       role.save();
     }
@@ -223,7 +222,7 @@ public record ServerSetup(
         lifetime.type().parser().apply(coordinator.get(lifetime.name())));
   }
 
-  /** The file that clients of the API trust. */
+  /** Returns the file with the CA certificates that API clients must trust. */
   public Path authorities() {
     return layout
         .certificates()
@@ -308,7 +307,7 @@ public record ServerSetup(
       if (servers.contains(name) && certificates.role(name).isPresent()) {
         hosts.addAll(certificates.role(name).hosts());
       }
-      // Users in the server's own network may be unable to reach its public name.
+      // Add the machine's IP addresses, because users in its LAN may not reach its public name.
       if (name.equals(Principals.COORDINATOR) && !Loopback.isLoopback(host)) {
         MachineAddresses.list().forEach(own -> hosts.add(own.replaceAll("[\\[\\]]", "")));
       }

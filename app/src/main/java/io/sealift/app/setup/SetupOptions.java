@@ -84,7 +84,7 @@ final class SetupOptions {
     return new SettingOverrides(all);
   }
 
-  /** A mistyped URL must not become a directory. */
+  /** Whether the text resembles a URL. Lenient, so that a mistyped URL is not taken as a directory. */
   private static boolean isUrl(String text) {
     return text.matches("(?s)\\w+(:|//).*");
   }

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The bucket and the Vault of a machine's agent, while a command sets them up. */
+/** Checks and saves the S3 and Vault settings of this machine's agent during set-up. */
 public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettingsChange change) {
   /**
    * Adds the AWS variables of the environment to the agent's settings, which have the options
@@ -57,7 +57,7 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
   }
 
   /**
-   * The settings, once they are saved.
+   * Returns the new S3 and key settings. They are usable only after {@link #save}.
    *
    * @throws CommandFailure with {@code USAGE} if the settings are invalid
    */

@@ -31,7 +31,7 @@ final class DeferredRegionStarter implements AutoCloseable {
   private final Consumer<String> notices;
   private final BiConsumer<RegionId, String> failures;
 
-  /** A region, and the start of each of its agents. */
+  /** A region with its S3 and Vault settings, and the tasks that start its agents. */
   record RegionStart(RegionId region, StoreAndKeySettings settings, List<Runnable> agents) {}
 
   /**
@@ -50,7 +50,7 @@ final class DeferredRegionStarter implements AutoCloseable {
   }
 
   /**
-   * Tries the region's servers. If one fails, this object keeps trying and starts the agents later.
+   * Returns whether the region's S3 server and Vault work now. If not, retries in the background, and starts the region's agents when they do.
    */
   boolean canStartNow(RegionStart start) {
     Future<?> notice =

@@ -182,7 +182,7 @@ public final class DemoCommand extends Subcommand {
 
   private Map<String, String> clientEnvironment(TrialCluster cluster) {
     Map<String, String> client = new HashMap<>(environment());
-    // Without a home directory, the commands save nothing among the user's logins.
+    // Hide the home directory, so that the demo cannot change the user's saved logins.
     client.keySet().removeAll(List.of("HOME", "XDG_CONFIG_HOME"));
     client.remove(ClientSettings.DIRECTORY);
     client.remove(ClientSettings.LOGIN);

@@ -43,10 +43,10 @@ final class DemoScenario {
 
   private record NameListing(List<NameJson> names) {}
 
-  /** An export that was equal to the source of this version. */
+  /** Records that a version was exported from a region, and matched the imported file. */
   record Export(String region, int version) {}
 
-  /** The copy of version 2 in a region. */
+  /** The transfer statistics of the demo image's second version in one region. */
   record Copy(String region, long bytesTotal, long bytesTransferred) {}
 
   /** The results, for {@code --json}. */
@@ -58,7 +58,7 @@ final class DemoScenario {
   }
 
   /**
-   * Runs all steps with an image file, which stays unchanged. The format is the user's, if given.
+   * Runs all steps with an image file, which stays unchanged. {@code format} is the value of {@code --format}, if given.
    */
   Outcome play(Path file, Optional<ImageFormat> format)
       throws IOException, InterruptedException, CommandFailure {
@@ -139,7 +139,7 @@ final class DemoScenario {
       command.addAll(List.of("--disk", "0"));
     }
     line.runQuietly(command.toArray(String[]::new));
-    // A fixed VHD has a footer after the disk.
+    // Compare only the disk's bytes: a fixed-size VHD file has an extra footer after them.
     long differs = Files.mismatch(source.file(), output);
     if (Files.size(output) != source.sizeBytes()
         || (differs >= 0 && differs < source.sizeBytes())) {

@@ -7,8 +7,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Starts or stops many parts at the same time. This saves time, because each part mostly waits for
- * others.
+ * Runs tasks concurrently, such as starting or stopping agents, which spend most of their time waiting.
  */
 public final class ParallelTasks {
   private ParallelTasks() {}

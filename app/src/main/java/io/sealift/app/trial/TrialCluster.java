@@ -174,7 +174,7 @@ public final class TrialCluster implements AutoCloseable {
             .formatted(TIMEOUT.toSeconds(), settings.layout().logs()));
   }
 
-  /** A client of the administrator, without TLS. */
+  /** Returns an API client that uses the administrator's access key over plain HTTP. */
   public ApiClient client() {
     return new ApiClient(new ClientSettings(URI.create(endpoint()), administratorKey()), TIMEOUT);
   }
@@ -186,7 +186,7 @@ public final class TrialCluster implements AutoCloseable {
     return all;
   }
 
-  /** Makes a restart after a power cut possible. Kafka syncs its records, but no other files. */
+  /** Flushes Kafka's directories to disk, so that the cluster can restart after a power cut. Kafka itself syncs only its records. */
   void sync() throws IOException {
     if (sites.hasBroker()) {
       for (Path directory : sites.server().kafka().directories()) {
@@ -265,7 +265,7 @@ public final class TrialCluster implements AutoCloseable {
         () ->
             ParallelTasks.run(
                 agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
-    // The waiting regions close before the agents, so that no agent starts during the shutdown.
+    // Cancel the deferred agent starts before closing the running agents, so that no agent starts during the shutdown.
     parts.push(waiting);
     try {
       ParallelTasks.run(starts);
@@ -274,7 +274,7 @@ public final class TrialCluster implements AutoCloseable {
     }
   }
 
-  /** Further agents of a region use the first one's file, but have their own id and files. */
+  /** Returns the settings of a region's agent with this number, counted from 1. All agents share one settings file, but each has a separate id, audit file and scratch directory. */
   private static RegionAgentSettings agentSettings(StoreSetup site, RegionId region, int number)
       throws CommandFailure {
     Map<String, String> own = new HashMap<>();
@@ -287,7 +287,7 @@ public final class TrialCluster implements AutoCloseable {
         own.put(SettingsFile.STORE, data.resolve("scratch-" + number).toString());
       }
     }
-    // All agents stop together, so none needs to finish its work for another one.
+    // Stop without a grace period: all agents stop together, so no peer is left to serve.
     return RegionAgentConfig.of(site.agent().read(own)).withoutStopGrace();
   }
 
@@ -303,7 +303,7 @@ public final class TrialCluster implements AutoCloseable {
     }
   }
 
-  /** Reports a region once, not for each of its agents. */
+  /** Tells the user that a region has no running agent, once per region rather than once per agent. */
   private void regionStopped(RegionId region, String reason) {
     if (stopped.add(region)) {
       notices.accept("region %s has no agent: %s".formatted(region, reason));

@@ -44,7 +44,7 @@ final class TrialClusterStarter {
     return regions;
   }
 
-  /** Prints lines about the cluster, and logs them. */
+  /** Returns a consumer that prints each notice for the user to {@code err}, and logs it. */
   static Consumer<String> notices(PrintWriter err) {
     return notice -> {
       LOGGER.atInfo().addKeyValue("reason", notice).log("notice to the operator");
@@ -53,7 +53,7 @@ final class TrialClusterStarter {
     };
   }
 
-  /** Starts the cluster. Problems of a region are printed as lines, then and later. */
+  /** Starts the cluster. A region's problems are printed to {@code err}, during and after the start. */
   static TrialCluster start(
       TrialSettings settings,
       Map<String, String> environment,
@@ -91,8 +91,7 @@ final class TrialClusterStarter {
   }
 
   /**
-   * Waits for all agents, and warns of unknown stores. With a user's environment, also saves the
-   * sites' addresses for that user.
+   * Waits for all agents, and warns about stores with data that the cluster does not know. If {@code user} has the user's environment variables, also caches the sites' addresses for that user.
    */
   private static void awaitRegions(
       TrialCluster cluster,
@@ -117,7 +116,7 @@ final class TrialClusterStarter {
       if (e.status() != UNAUTHORIZED) {
         throw e;
       }
-      // Another access key may have replaced this one on purpose.
+      // Only warn, because the user may have replaced the administrator's access key on purpose.
       err.println(
           "sealift: the access key in %s is deleted or disabled; for a new one, delete the file and start again"
               .formatted(cluster.administratorKeyFile()));

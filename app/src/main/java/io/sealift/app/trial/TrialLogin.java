@@ -15,8 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Makes a trial the cluster of the user's commands, and says so if they used another one. A failure
- * stops no cluster, because {@code --dir} needs no login. Confined to one thread.
+ * Saves a login for a trial cluster, and makes it the default of the user's commands. A failure to save only prints a notice, because the user can still select the cluster with {@code --dir}. Confined to one thread.
  */
 final class TrialLogin {
   private final Map<String, String> environment;
@@ -52,7 +51,7 @@ final class TrialLogin {
     }
   }
 
-  /** Adds the address and the access key, after a {@link #begin} that has worked. */
+  /** Adds the started cluster's address and access key to the login that {@link #begin} has saved. */
   void complete(ClientSettings login, String console) {
     if (context.isPresent()) {
       Map<String, String> variables = new HashMap<>(login.variables());

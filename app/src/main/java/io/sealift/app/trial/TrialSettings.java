@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The options of a trial cluster. Its sites remember all but the number of agents.
+ * The options of a trial cluster. All but the number of agents are saved for the next start.
  *
  * @param port the port without TLS; 0 for the last one if it is free, otherwise any free port
  * @param kafka the brokers of an outside Kafka

@@ -34,8 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The settings of a trial's sites, while a start changes them. They are those of {@code server
- * init} and {@code join}, with free ports on the loopback address. Confined to one thread.
+ * Prepares and saves the settings files of a trial cluster's sites. They are like the files that {@code server init} and {@code join} write, but with free ports on the loopback address. Confined to one thread.
  */
 final class TrialSites {
   static final String HOST = "127.0.0.1";
@@ -55,7 +54,7 @@ final class TrialSites {
   private final Map<RegionId, StoreSetup> agents = new LinkedHashMap<>();
   private final List<String> news = new ArrayList<>();
 
-  /** Checks the options, and tries the servers that they name. Saves nothing. */
+  /** Checks the options, and tests the S3 and Vault servers that they name. Saves nothing. */
   TrialSites(TrialSettings settings, Map<String, String> environment)
       throws IOException, CommandFailure {
     this.settings = settings;
@@ -124,7 +123,7 @@ final class TrialSites {
         ServerSetup.REGIONS,
         settings.regions().stream().map(RegionId::value).collect(Collectors.joining(",")));
     if (!hasBroker) {
-      // With the authority, the coordinator would manage the access rules of that Kafka.
+      // Remove the authority setting, or the coordinator would manage the external Kafka's ACLs.
       coordinator.remove(AuthoritySettings.DIRECTORY.name());
       useOutsideKafka(coordinator);
     }
@@ -141,7 +140,7 @@ final class TrialSites {
     }
   }
 
-  /** A port stays the same after a restart, unless another program has taken it. */
+  /** Returns the port saved in the named setting if it is still free, or else any free port. */
   private static String freePort(SettingsFile role, String name) throws IOException {
 
     return Integer.toString(
@@ -163,7 +162,7 @@ final class TrialSites {
     return port;
   }
 
-  /** The user's settings win over those of the trial. */
+  /** Merges the trial cluster's defaults for an agent with the user's options, which take precedence. */
   private SettingOverrides withAgentSettings(
       RegionId region, SettingsFile agent, Map<String, String> own) {
     Map<String, String> all = new TreeMap<>(own);

@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code up}: a whole cluster in the foreground. */
+/** {@code up}: runs a whole trial cluster in this process, in the foreground. */
 @Command(
     name = "up",
     description = {
@@ -119,7 +119,7 @@ public final class UpCommand extends Subcommand {
                     .formatted(kafka)
                 + " or run the roles separately with TLS");
       }
-      // An existing trial may have credentials in its settings. Its coordinator checks the version.
+      // Check Kafka's version only for a new cluster. An existing one may need its saved credentials to connect, so its coordinator does the check.
       if (layout.server().isEmpty()) {
         KafkaVersion.require(KafkaSettings.of(kafka));
       }

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An object that {@link ObjectFinder} has found.
+ * An image, snapshot, key, job or operation that {@link ObjectFinder} has found.
  *
  * @param answer an {@link ImageFound} for an image, and otherwise the API's record of the object
  * @param region empty for a job
@@ -62,7 +62,7 @@ public record FoundObject(Record answer, String id, String region, String name, 
     return answer instanceof ImageFound found ? found.notice() : Optional.empty();
   }
 
-  /** The line in a list of objects from which the user must choose. */
+  /** Formats this object as one line in the list of matches for an ambiguous name. */
   String line(Instant now) {
     return Stream.of(id, region, name, QuantityFormat.age(createdAt, now))
         .filter(part -> !part.isEmpty())

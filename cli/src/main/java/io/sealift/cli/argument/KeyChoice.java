@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The key of a new image. All data is encrypted: with the region's default key, with its service
+ * The user's choice of the encryption key for a new image. All data is encrypted: with the region's default key, with its service
  * key, or with a key of the user.
  *
- * @param encrypt the API's field; false means the default key, and empty lets the coordinator
+ * @param encrypt the {@code encrypt} field of the API request; false means the default key, and empty lets the coordinator
  *     choose
  */
 public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
@@ -36,14 +36,14 @@ public record KeyChoice(Optional<Boolean> encrypt, Optional<String> keyId) {
   }
 
   /**
-   * Resolves a typed key for the API: a user's key becomes its id, while the default and the
+   * Converts a key name from the command line to the value that the API expects: a user's key becomes its id, while the default and the
    * service key keep their names.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if there is no such key
    */
   public static String id(ApiClient client, String region, String key)
       throws IOException, InterruptedException, CommandFailure {
-    // Ids are unique in the cluster, and the coordinator refuses the key of another region.
+    // Look up a key id in all regions: ids are unique in the cluster, and the coordinator itself refuses a key of the wrong region.
     Optional<String> scope = key.startsWith("key-") ? Optional.empty() : Optional.of(region);
     return key.equals(DEFAULT) || SERVICE.contains(key)
         ? key

@@ -31,10 +31,7 @@ import java.util.stream.Stream;
 /**
  * Finds the object that a user names by its id, the beginning of its id, or its name.
  *
- * <p>The coordinator says which version the name of an image means. The name of a snapshot means
- * the one that was imported or created under it, not its copies. With a region, it means the one in
- * that region. Lost ones count only where there is no other. Where several are left, the command
- * ends with a list of them.
+ * <p>The coordinator resolves an image name to a version. If several snapshots have the same name, usable snapshots are preferred over lost ones, and originals over copies. A region, if given, limits the search. If the name is still ambiguous, the command fails and lists the matches.
  */
 public record ObjectFinder(ApiClient client) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{N}.:_/@-]{0,299}");
@@ -69,8 +66,7 @@ public record ObjectFinder(ApiClient client) {
     }
 
     /**
-     * Whether the text may stand for an id that begins with it. A short text such as {@code m-db}
-     * may be the name of a deleted object, and must not find another one.
+     * Whether the text may be treated as an abbreviated id. Short texts such as {@code m-db} may not, because the name of a deleted object could then match the id of an unrelated object.
      */
     public boolean mayBeIdPrefix(String text) {
       return hasIdForm(text)
@@ -95,7 +91,7 @@ public record ObjectFinder(ApiClient client) {
   }
 
   /**
-   * Looks up an image. The result includes its copies and a notice only if it was found by name.
+   * Looks up an image. The result includes the image's copies in all regions, and any warning about its version, only if the image was found by name.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no image matches, or {@code USAGE} if several
    *     do
@@ -106,7 +102,7 @@ public record ObjectFinder(ApiClient client) {
   }
 
   /**
-   * Like {@link #id}, but copies and lost snapshots with the same name count, too.
+   * Resolves a snapshot's name or id prefix for a deletion. It never guesses: a name is ambiguous even if its other matches are only copies or lost snapshots.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if no snapshot matches, or {@code USAGE} if
    *     several do
@@ -119,11 +115,9 @@ public record ObjectFinder(ApiClient client) {
   }
 
   /**
-   * The id of an older version to compare with. Unfinished objects do not count: a repeated import
-   * would find its own image.
+   * Resolves the value of {@code --base} to the id of the older version that a transfer reuses. Finished objects are preferred, because a repeated import would otherwise find its own unfinished image.
    *
-   * @param isRepeated whether this may be a repeated request. It does not need the older version,
-   *     which may have been deleted. The result is then empty
+   * @param isRepeated whether the user may be repeating an earlier request. If so, a failed lookup returns empty, because the older version may have been deleted since
    * @throws CommandFailure with {@code NOT_FOUND} if no object matches, or {@code USAGE} if several
    *     do; never for a repeated request
    */

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts each path argument. For root, it refuses one that another user can redirect. */
+/** Converts each path argument. When running as root, it refuses a path that another user could redirect with a symbolic link. */
 public final class PathConverter implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) throws IOException {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --recovery-key}: names a file, because other users can read a process's arguments. */
+/** The option {@code --recovery-key}. It takes a file and not the key itself, because other users can read a process's arguments. */
 public final class RecoveryKeyOption {
   private static final int MAX_BYTES = 16 << 10;
 
@@ -23,7 +23,7 @@ public final class RecoveryKeyOption {
   private @Nullable Path file;
 
   /**
-   * Like {@link #read}, but the option must be given.
+   * Reads the recovery key, for a command that cannot work without it.
    *
    * @throws CommandFailure with {@code USAGE} if the option is absent or gives no valid key
    */

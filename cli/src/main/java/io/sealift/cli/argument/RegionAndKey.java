@@ -24,7 +24,7 @@ public record RegionAndKey(String region, String key) {
   }
 
   /**
-   * The value {@code all} or {@code all=KEY}, if there is one.
+   * Finds {@code all} or {@code all=KEY} among the values of {@code --to}.
    *
    * @throws CommandFailure with {@code USAGE} if there are two different such values
    */

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The regions of the cluster, and the one that a command means without {@code --region}. It never
+ * Lists the cluster's regions, and chooses the default region for a command without {@code --region}. It never
  * guesses, because a wrong region may be behind a slow link.
  */
 public final class RegionResolver {
@@ -33,7 +33,7 @@ public final class RegionResolver {
   }
 
   /**
-   * Returns the region that the user has named, or else the {@link LocalRegionFinder}.
+   * Returns the region that the user has named, or else this machine's region, as found by {@link LocalRegionFinder}.
    *
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
@@ -48,8 +48,7 @@ public final class RegionResolver {
   }
 
   /**
-   * Like {@link #choose}, but defaults to the region into which the name's latest version was
-   * imported.
+   * Chooses the region for importing a new version: the region that the user has named, else the region into which the latest version was imported, else this machine's region.
    *
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown region, or {@code USAGE} if none
    *     is named and several are possible
@@ -68,7 +67,7 @@ public final class RegionResolver {
   private static Optional<String> importRegion(ApiClient client, String name)
       throws IOException, InterruptedException {
     try {
-      // The original import is the oldest image. Seeds also lack a source region, but are newer.
+      // Find the version's original import by taking its oldest image. A missing source region is not enough, because seeds have none either.
       return client
           .call(
               VersionApi.LOOK_UP_IMAGE,
@@ -89,8 +88,7 @@ public final class RegionResolver {
   }
 
   /**
-   * Like {@link #choose}, or else the only region that has the image. Empty for an id, which needs
-   * no region.
+   * Chooses the region to read an image from: the region that the user has named, else this machine's region, else the only region that has the image. Returns empty for an image id, which needs no region.
    *
    * @throws CommandFailure with {@code NOT_FOUND} if the image is looked up and not found, or
    *     {@code USAGE} if several images or regions are possible
@@ -114,15 +112,14 @@ public final class RegionResolver {
   }
 
   /**
-   * Like {@link #choose}, also while the head office is down.
+   * Returns this host's region. Uses the cached list of regions if the head office is down.
    *
    * @throws CommandFailure with {@code USAGE} if several regions are possible
    */
   public static String ofHost(SiteRequestRouter sites)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      // Ask the coordinator first: the cached regions may be a day old, and a follow timer keeps
-      // this choice.
+      // Ask the coordinator first: the cached regions may be a day old, and 'image follow' saves the chosen region permanently.
       return own(sites.client(), sites.atOffice(() -> usable(sites.client())));
     } catch (NoCoordinatorException | RestFailure e) {
       return own(sites.client(), sites.regions());

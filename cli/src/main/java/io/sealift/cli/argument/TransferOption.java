@@ -20,19 +20,18 @@ public final class TransferOption {
               + " region has. An export never gets a patch.")
   private @Nullable TransferMode transfer;
 
-  /** The user's choice, as the API names it. */
+  /** Returns the API's name of the chosen transfer mode, or empty if the option is absent. */
   public Optional<String> word() {
     return Optional.ofNullable(transfer).map(TransferMode::word);
   }
 
-  /** Returns the user's choice, or else the value in a coordinator's answer. */
+  /** Returns the transfer mode that the user has chosen, or else the coordinator's default, which {@code word} names. */
   public TransferMode orDefault(String word) {
     return transfer == null ? TransferOffer.transferOf(word) : transfer;
   }
 
   /**
-   * Like {@link #orDefault}, but enforces the cluster's setting. Only the client can do that for an
-   * export.
+   * Returns the transfer mode for an export, and checks that the cluster's setting allows it. For exports, only the client can enforce that setting.
    *
    * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
    */

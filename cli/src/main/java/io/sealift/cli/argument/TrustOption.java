@@ -14,9 +14,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code --trust}, for the commands that read an image once. */
+/** The option {@code --trust}, which names a file with trusted publishers' SSH keys. It is for commands that read an image once, such as {@code image export}. */
 public final class TrustOption {
-  /** The value of {@code --trust} that turns a saved signature check off. */
+  /** The value of {@code --trust} that removes a signature requirement that an earlier command has saved. */
   public static final String NONE = "none";
 
   @Option(
@@ -38,8 +38,7 @@ public final class TrustOption {
   }
 
   /**
-   * Reads the file now, so that a mistake is refused before any request. Without the option, the
-   * result checks only the digest.
+   * Loads the trusted keys, and returns a verifier for images. Call it before any request, so that a bad file fails early. Without {@code --trust}, the verifier checks only the image's digest.
    *
    * @throws CommandFailure with {@code USAGE} if the file is missing, or is not a list of public
    *     SSH keys

@@ -63,9 +63,7 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Takes an administrator's OWNER/NAME as {@code --account OWNER}, and returns the client for
-   * that. All arguments must name that owner, so that a bare name never means another account's
-   * image.
+   * Returns a client that acts for the account OWNER, if an administrator has written the image arguments as {@code OWNER/NAME}. Returns empty unless all arguments have the same owner, so that a name without an owner never means another account's image.
    */
   protected final Optional<ApiClient> forNamedOwner(ApiClient client)
       throws IOException, InterruptedException {
@@ -99,19 +97,18 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Returns the barrier that waits for the sites. A command that changes their images or access
-   * rights must wait on it before it exits.
+   * Returns a barrier that waits until the sites have applied the latest changes. A command that changes images or access rights must wait on it before it exits.
    */
   protected final SiteSyncBarrier sites() {
     return new SiteSyncBarrier(new SavedSites(api.orElseThrow(), environment()), notes());
   }
 
-  /** The sites that this host has saved for the client's access key. */
+  /** Returns a router that sends read requests directly to the sites' agents, using the addresses that this host has cached for the client's access key. */
   protected final SiteRequestRouter hostSites(ApiClient client) {
     return new SiteRequestRouter(client, environment(), notes());
   }
 
-  /** Where the cluster's address comes from, as {@code context berlin}. */
+  /** Describes for the user where the cluster's address was configured, for example {@code context berlin}. */
   protected final String clusterSource() {
     Path here = Path.of("").toAbsolutePath();
     if (isInteractive()
@@ -131,7 +128,7 @@ public abstract class ClientCommand extends TerminalCommand {
   }
 
   /**
-   * Returns the web console's URL. A trial cluster serves it without TLS, to avoid browser
+   * Returns the web console's URL. A local cluster from {@code sealift up} serves it without TLS, to avoid browser
    * warnings.
    */
   protected final URI consoleAddress() {

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
-/** Turns a failure into one line for people and an exit code. */
+/** Turns a command's exception into a one-line error message and an exit code. */
 public final class CommandErrorHandler
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
 
@@ -131,12 +131,12 @@ public final class CommandErrorHandler
         .anyMatch(argument -> !argument.splitRegex().isEmpty());
   }
 
-  // Picocli suggests something for every word, but people seldom mistype the first letter.
+  // Finds the "did you mean" suggestion. Picocli suggests something for every word, so keep only suggestions with the same first letter.
   private static Optional<String> nearest(CommandLine.UnmatchedArgumentException problem) {
     String given = problem.getUnmatched().get(0);
     for (CommandLine group : problem.getCommandLine().getSubcommands().values()) {
       if (group.getSubcommands().containsKey(given)) {
-        return Optional.of("'%s %s'".formatted(group.getCommandName(), given)); // "copy"
+        return Optional.of("'%s %s'".formatted(group.getCommandName(), given));
       }
     }
     return problem.getSuggestions().stream()
@@ -144,7 +144,7 @@ public final class CommandErrorHandler
         .findFirst();
   }
 
-  /** Prints a line for people, without terminal control characters. */
+  /** Prints an error message with the program's name in front, without terminal control characters. */
   public static void print(PrintWriter err, String line) {
     err.println("sealift: " + TextSanitizer.printable(line));
     err.flush();
@@ -166,20 +166,20 @@ public final class CommandErrorHandler
     return problem instanceof InterruptedException ? ExitCode.INTERRUPTED : ExitCode.FAILED;
   }
 
-  /** Returns the text for people, with a remedy that they can paste. */
+  /** Returns the error message for the user, followed by the suggested command if the exception has one. */
   public static String message(Exception problem, CommandHints program) {
     return problem instanceof FailureWithRemedy advised
         ? program.appendRemedy(advised.reason(), advised.remedy())
         : message(problem);
   }
 
-  /** Returns the text for people. */
+  /** Returns the error message that the user sees for an exception. */
   public static String message(Exception problem) {
     if (problem instanceof NoSuchFileException missing) {
       return "no such file: " + missing.getFile();
     }
     if (problem instanceof AccessDeniedException denied) {
-      // Root is never denied access, so a process started as root has switched to the service user.
+      // If the process started as root, it must have switched to the service user, because root is never denied access. So name that user in the message.
       return ActingUser.startedAsRoot()
           ? "no permission: %s; if the services use it, it must exist and belong to the user %s"
               .formatted(denied.getFile(), ServiceUser.NAME)

@@ -107,7 +107,7 @@ public final class JobWatcher {
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);
-      // A state of a newer release may come before the upload, so only known ones end the wait.
+      // Keep waiting in unknown states: a newer Sealift release may add states that come before the upload.
       if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
         waits.set("");
         return job;
@@ -121,7 +121,7 @@ public final class JobWatcher {
     }
   }
 
-  /** Names the unfinished targets with their reasons. Empty for an ended job. */
+  /** Formats a status line with the unfinished targets and what each waits for. Empty for an ended job. */
   private String unfinished(JobJson job) {
     return hasEnded(job)
         ? ""
@@ -189,7 +189,7 @@ public final class JobWatcher {
     return Optional.empty();
   }
 
-  /** The commands that help the job's failed targets. */
+  /** Returns the commands to suggest to the user for fixing the job's failed targets. */
   public static List<Remedy> remedies(JobJson job) {
     return job.targets().stream()
         .flatMap(target -> target.failure().flatMap(FailureJson::remedy).stream())

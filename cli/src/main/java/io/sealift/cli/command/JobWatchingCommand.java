@@ -52,8 +52,7 @@ public abstract class JobWatchingCommand extends ClientCommand {
   }
 
   /**
-   * Follows the jobs of a copy, and prints their ends. Returns the first job that did not succeed,
-   * if there is one.
+   * Waits for all jobs of a copy request, and prints each job's result. Returns an unsuccessful job if there is one, and otherwise the first job.
    */
   protected final JobJson follow(ApiClient client, StartedCopy copy)
       throws IOException, InterruptedException {
@@ -65,7 +64,7 @@ public abstract class JobWatchingCommand extends ClientCommand {
     return ended.get(0);
   }
 
-  /** Like {@link #follow(ApiClient, String)}, for some of the job's regions. */
+  /** Shows the progress of the job's targets in the given regions, and returns the job when these targets have ended. */
   protected final JobJson follow(ApiClient client, String jobId, Predicate<String> regions)
       throws IOException, InterruptedException {
     onEarlyEnd(

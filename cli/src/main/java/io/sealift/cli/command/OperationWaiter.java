@@ -17,7 +17,7 @@ import java.util.Set;
 /** Waits for operations of agents: key changes, verifications and rebuilds. */
 public record OperationWaiter(ClientCommand command, ApiClient client) {
 
-  /** How long {@link #awaitOrLeave} waits before it leaves a blocked operation pending. */
+  /** How long {@link #awaitOrLeave} waits for a blocked operation before it returns and lets the operation continue in the background. */
   private static final Duration SHORT_WAIT = Duration.ofSeconds(3);
 
   /**
@@ -35,7 +35,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
   }
 
   /**
-   * Like {@link #await}, but also returns a running operation that waits for its region.
+   * Waits until the operation has succeeded. If it is blocked, for example because its region is offline, returns it after a few seconds while it is still running.
    *
    * @throws CommandFailure with {@code FAILED} or {@code CANCELLED} if the operation ends that way
    */
@@ -80,7 +80,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
         .call(JobApi.GET_OPERATION.of(accepted.operationId()));
   }
 
-  /** Returns the operation once it has ended. Prints the reasons for its waits. */
+  /** Returns the operation once it has ended. While the operation is blocked, prints why. */
   public OperationJson awaitEnd(OperationAccepted accepted)
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(Backoff.POLL);

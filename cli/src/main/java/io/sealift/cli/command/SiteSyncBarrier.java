@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  */
 public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
 
-  /** An entry of {@code sitesBehind} in a command's JSON. */
+  /** A site that has not applied a change yet, as listed under {@code sitesBehind} in the {@code --json} output. */
   private record LaggingSite(RegionId region, String reason) {}
 
   /**
@@ -30,9 +30,9 @@ public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
 
   /**
    * Waits for the sites after a revocation or deletion, and warns about each affected site that has
-   * not applied it. Returns the field for {@code --json}.
+   * not applied it. Returns the fields about lagging sites for the command's {@code --json} output.
    *
-   * @param consequence what such a site does, as "still accepts the access key"
+   * @param consequence the warning's text about a lagging site, such as "still accepts the access key"
    */
   public Map<String, Object> warnOfLaggingSites(Predicate<RegionId> concerned, String consequence)
       throws InterruptedException {
@@ -54,8 +54,7 @@ public record SiteSyncBarrier(SavedSites sites, UserMessages notes) {
   }
 
   /**
-   * Warns about a site that is known not to have applied the change. Returns the field for {@code
-   * --json}.
+   * Warns about a site that is known not to have applied the change. Returns the {@code sitesBehind} field for the command's {@code --json} output.
    */
   public Map<String, Object> warnOfLaggingSites(
       RegionId region, String reason, String consequence) {

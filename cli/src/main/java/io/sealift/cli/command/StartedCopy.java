@@ -25,23 +25,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A copy request that was accepted. A repeated command finds the jobs that already make its copies,
- * and joins them.
+ * A copy request that was accepted. If a running job already copies the image to a requested region, the command joins that job: it watches the job instead of starting another copy.
  *
- * @param accepted has no targets if running jobs make all copies
- * @param joined the targets that running jobs make, each with its job
+ * @param accepted the newly created job; it has no targets if running jobs cover all regions
+ * @param joined the targets that belong to jobs which were already running, each with its job's id
  */
 public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> joined) {
   private static final Pattern TARGET = Pattern.compile("targets\\[([0-9]+)]\\.region");
 
-  /** Sends the request unchanged, without joining running jobs. */
+  /** Sends the request unchanged, even if a running job already copies the image to one of its regions. */
   public static StartedCopy submit(ApiClient client, CopyRequest request)
       throws IOException, InterruptedException {
     return new StartedCopy(client.call(JobApi.CREATE_JOB, request), Map.of());
   }
 
   /**
-   * Sends a request without the targets that running jobs make already.
+   * Submits a copy request. If a running job already copies the image to a target region, drops that target from the request and records the running job instead.
    *
    * @param name the name of the copies
    * @throws RestFailure with {@code COPY_RUNNING} if a running job makes the copy under another
@@ -83,7 +82,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
     return new StartedCopy(accepted, more);
   }
 
-  /** The new targets, and then the joined ones. */
+  /** Returns the targets of the new job, followed by the targets of jobs that were already running. */
   public List<AcceptedTarget> targets() {
     return Stream.concat(accepted.targets().stream(), joined.keySet().stream()).toList();
   }
@@ -98,7 +97,7 @@ public record StartedCopy(AcceptedJob accepted, Map<AcceptedTarget, CopyJobId> j
     return jobs;
   }
 
-  /** Whether all regions had the image. */
+  /** Whether every target region already has the image, so that nothing is copied. */
   public boolean changesNothing() {
     return targets().stream().allMatch(AcceptedTarget::present);
   }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command with a result, the option {@code --json}, an environment and an input. */
+/** The base class of commands. It provides the output with its {@code --json} option, the environment variables, standard input and the exit code. */
 public abstract class Subcommand implements Callable<Integer> {
   @Mixin protected final CommandOutput printout = new CommandOutput();
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -67,7 +67,7 @@ public abstract class Subcommand implements Callable<Integer> {
 
   /** Reads the first bytes of standard input. */
   protected final byte[] readInput(int mostBytes) throws IOException {
-    // Without the buffer, Java would seek in a pipe.
+    // Wrap the stream, because FileInputStream.readNBytes seeks, which fails on a pipe.
     return new BufferedInputStream(input).readNBytes(mostBytes);
   }
 
@@ -75,7 +75,7 @@ public abstract class Subcommand implements Callable<Integer> {
     return spec.commandLine().getErr();
   }
 
-  /** Writes command lines that the user can paste. */
+  /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
   protected final CommandHints program() {
     return printout.program();
   }

@@ -25,15 +25,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A command that shows progress and can be interrupted. Its failures end in one line, by {@link
- * CommandErrorHandler}.
+ * A command that shows progress and can be interrupted. {@link CommandErrorHandler} reports each failure as a one-line message.
  */
 public abstract class TerminalCommand extends Subcommand {
 
   private static final String PROGRESS = "SEALIFT_PROGRESS";
   private static final String TERMINAL = "SEALIFT_TERMINAL";
 
-  @SuppressWarnings("this-escape") // Waits only keeps the reference until the command runs.
+  @SuppressWarnings("this-escape") // The tracker's constructor only stores the callback.
   private final WaitReasonTracker waits = new WaitReasonTracker(this::tell);
 
   private String advice = "";
@@ -78,7 +77,7 @@ public abstract class TerminalCommand extends Subcommand {
             .collect(Collectors.joining(" ", "to continue: ", ""));
   }
 
-  /** Notes what to tell the user if the command ends early, for example by Ctrl-C. */
+  /** Sets the message to print if the command ends early, for example by Ctrl-C. */
   protected final void onEarlyEnd(String line) {
     advice = line;
   }
@@ -158,12 +157,12 @@ public abstract class TerminalCommand extends Subcommand {
     }
   }
 
-  /** Whether standard error is a terminal. The launcher checks it, because Java cannot. */
+  /** Whether standard error is a terminal. Java cannot test that, so the launcher script passes the answer in an environment variable. */
   public static boolean isTerminal(Map<String, String> environment) {
     return environment.getOrDefault(TERMINAL, "").equals("1");
   }
 
-  /** Prints the notice about an image's version, if there is one. */
+  /** Prints the lookup's warning, if any, for example that the version is withdrawn or is not the latest. */
   protected final void noteVersion(ImageFound found) {
     found.notice().ifPresent(this::note);
   }

@@ -14,7 +14,7 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code console}: signs a browser in, without showing it the access key. */
+/** {@code console}: opens the web console through a one-time sign-in link, so the browser never sees the access key. */
 @Command(
     name = "console",
     description = {
@@ -30,7 +30,7 @@ public final class ConsoleCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException {
     SignInLinkJson answer = client.call(AccountApi.CREATE_SIGN_IN_LINK);
-    // Browsers do not send the part after #, so no proxy logs it.
+    // Put the token into the URL's fragment, which browsers do not send, so no proxy can log it.
     URI link =
         consoleAddress()
             .resolve("#/link/" + URLEncoder.encode(answer.linkToken(), StandardCharsets.UTF_8));

@@ -10,12 +10,12 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** A command that changes one saved cluster. */
+/** The base of the commands that select or delete a context: a cluster's saved address and access key. */
 public abstract class ContextAction extends Subcommand {
   @Parameters(paramLabel = "NAME", description = "Name of the saved cluster.")
   String name = "";
 
-  /** {@code context use}. */
+  /** {@code context use}: makes a saved cluster the default for later commands. */
   @Command(description = "Use a saved cluster from now on.")
   public static final class Use extends ContextAction {
     @Override
@@ -27,7 +27,7 @@ public abstract class ContextAction extends Subcommand {
     }
   }
 
-  /** {@code context delete}. */
+  /** {@code context delete}: deletes a cluster's saved address and access key from this machine. */
   @Command(
       aliases = "rm",
       description = "Delete a saved cluster and its access key from this machine.")

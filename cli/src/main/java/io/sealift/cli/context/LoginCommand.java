@@ -128,7 +128,7 @@ public final class LoginCommand extends Subcommand {
     return new ClientSettings(endpoint, key, trusted);
   }
 
-  /** Checks the address before the user types a secret. */
+  /** Checks that a server answers at the address, before the user types a secret. */
   private void requireServer(URI endpoint, Optional<Path> trusted)
       throws IOException, InterruptedException {
     Optional<SSLSocketFactory> trust =
@@ -141,14 +141,14 @@ public final class LoginCommand extends Subcommand {
               .withProxyOf(environment())
               .call(SiteApi.LIVE);
     } catch (RestFailure e) {
-      // A server answers. The next request shows whether it accepts the access key.
+      // An error response also proves that the server is reachable, which is all that is checked here.
     } catch (IOException e) {
       ApiConnectionDiagnosis.requireNoFault(endpoint, environment(), e);
       throw e;
     }
   }
 
-  // The launcher sets jdk.console, so that newer Javas return null without a terminal, too.
+  // System.console() is null without a terminal. That holds on newer JDKs, too, because the launcher script sets the property jdk.console.
   @SuppressWarnings("SystemConsoleNull")
   private String secretInput() throws IOException {
     @Nullable Console console = System.console();

@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Opens a secret address in the user's browser. Other users can read the arguments of a process. So
- * the browser gets the name of a private file, which leads on to the address.
+ * Opens a URL that contains a secret in the user's browser. Other users can read a process's arguments, so the browser is given a private HTML file that redirects to the URL.
  */
 record UserBrowser(Map<String, String> environment) {
   /** Starts the browser, and does not wait for it. Returns false if there is none. */
@@ -26,7 +25,7 @@ record UserBrowser(Map<String, String> environment) {
     }
     Directories.createPrivate(directory.get());
     Path page = directory.get().resolve("console.html");
-    // A URI contains no double quotes.
+    // The URL needs no escaping in the HTML attribute, because a URI cannot contain double quotes.
     AtomicFile.writePrivate(
         page,
         "<!doctype html><meta http-equiv=\"refresh\" content=\"0;url=%s\">\n"
@@ -43,7 +42,7 @@ record UserBrowser(Map<String, String> environment) {
     return true;
   }
 
-  /** {@code BROWSER} is a file's name, or a command with options. */
+  /** Splits the value of the {@code BROWSER} variable into a command and its options, unless the whole value is the path of a file. */
   private static Stream<String> words(String program) {
     return Files.exists(Path.of(program))
         ? Stream.of(program)

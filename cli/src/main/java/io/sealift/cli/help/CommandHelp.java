@@ -23,7 +23,7 @@ public final class CommandHelp {
   private static final String SHORT_LIST = "shortList";
   private static final int NAME_COLUMNS = 16;
 
-  /** The variables that choose a cluster, with their meaning. */
+  /** The environment variables that choose a cluster, with their meaning. */
   static final Map<String, String> VARIABLES = variables();
 
   private CommandHelp() {}
@@ -49,7 +49,7 @@ public final class CommandHelp {
   /**
    * Gives the program and all its commands their standard options and their help.
    *
-   * @param sourceCommands the names of the launcher's own commands, or an empty text
+   * @param sourceCommands the extra commands that the launcher script offers in a source checkout; otherwise empty
    */
   public static void complete(CommandLine root, List<Group> groups, String sourceCommands) {
     completeOne(root);
@@ -85,7 +85,7 @@ public final class CommandHelp {
     line.getSubcommands().values().stream().distinct().forEach(CommandHelp::completeOne);
   }
 
-  /** Names only the arguments and the required options. */
+  /** Builds a command's usage line, which lists only the positional arguments and the required options. */
   private static String synopsis(CommandSpec spec) {
     StringBuilder text = new StringBuilder(spec.qualifiedName());
     for (PositionalParamSpec argument : spec.positionalParameters()) {
@@ -143,7 +143,7 @@ public final class CommandHelp {
     }
   }
 
-  // Not a lambda: a CDS archive cannot contain lambdas of an interface as old as picocli's.
+  // Renders the command list in the help. It is not a lambda for the sake of startup time: the JVM's class data sharing cannot archive lambdas of picocli's old class file version.
   private record CommandList(List<Group> groups) implements IHelpSectionRenderer {
     @Override
     public String render(Help help) {

@@ -20,7 +20,7 @@ public final class CompletionCommand implements Callable<Integer> {
   private static final String PROGRAM = "sealift";
   private static final String ENTRY = "function _complete_sealift() {\n";
 
-  /** After {@code help}, the words of a command are completed as without it. */
+  /** Bash code that drops a leading {@code help}, so that {@code sealift help image} completes like {@code sealift image}. */
   private static final String WITHOUT_HELP =
       """
         if [ "${COMP_WORDS[1]}" = help ] && [ "$COMP_CWORD" -gt 1 ]; then
@@ -30,7 +30,7 @@ public final class CompletionCommand implements Callable<Integer> {
         fi
       """;
 
-  /** The shells with a script. */
+  /** The shells that the completion script supports. */
   enum Shell {
     BASH,
     ZSH

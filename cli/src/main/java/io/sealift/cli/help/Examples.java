@@ -11,7 +11,7 @@ final class Examples {
 
   private static final String REPLICATE = "image replicate web --to south,west=prod --keep 3";
 
-  /** Arguments by command; the program itself is the empty name. */
+  /** The example command lines, by command name. The empty key is for the top-level help. */
   private static final Map<String, List<String>> OF_COMMANDS =
       Map.ofEntries(
           Map.entry("", List.of("up", IMPORT, COPY)),

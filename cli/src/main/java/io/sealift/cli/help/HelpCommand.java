@@ -38,7 +38,7 @@ public final class HelpCommand implements Callable<Integer> {
       command = next;
     }
     if (all) {
-      // The root command's help omits sections, so give it this subcommand's full list.
+      // The top-level help normally omits some sections. For --all, restore picocli's full list of sections, which this subcommand still has.
       command.setHelpSectionKeys(spec.usageMessage().sectionKeys());
     }
     command.usage(spec.commandLine().getOut());

@@ -11,15 +11,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Writes command lines with the name by which the user has called the program, so that they can be
- * pasted.
+ * Formats the commands that messages suggest. Each repeats the program name, cluster and account of the current command, so that the user can paste it.
  *
  * @param cluster the option that chose the cluster, and its value; or empty. Without it, a pasted
  *     hint would act on another cluster.
  * @param isSite whether the option names the directory of an installed site
- * @param trial the directory of the trial that the command has found. Without it, a hint to start
- *     or to restore the trial would use the working directory, and so another cluster.
- * @param account the one that an administrator acts for
+ * @param trial the directory of the local {@code sealift up} cluster in use, if any. Suggested {@code up} and {@code restore} commands need it as {@code --dir}.
+ * @param account the account that an administrator acts for
  */
 public record CommandHints(
     String calledAs,
@@ -32,12 +30,12 @@ public record CommandHints(
    */
   private static final String FILE_COMMANDS = "up|restore";
 
-  /** The only command that accepts an installed site's directory. Others use a saved login. */
+  /** The only command to which a hint passes the {@code --dir} of an installed site. Other commands find that cluster through a saved login. */
   private static final String SITE_COMMANDS = "restore";
 
   private static final String WITHOUT_CLUSTER = "context|init|join|login|server";
 
-  /** A mixin with a {@code --dir} that may name an installed site. */
+  /** Implemented by a picocli mixin if its {@code --dir} option may be the directory of an installed site, and not only that of a local {@code sealift up} cluster. */
   public interface SiteOption {
     /**
      * Whether {@code --dir} names an installed site. False until the command has inspected the
@@ -46,9 +44,9 @@ public record CommandHints(
     boolean isSite();
   }
 
-  /** A mixin that finds a cluster, which may be a trial. */
+  /** Implemented by a picocli mixin that selects the cluster, to tell whether it is a local trial cluster from {@code sealift up}. */
   public interface TrialOption {
-    /** Returns the trial cluster's directory. Empty for other clusters, or before the lookup. */
+    /** Returns the directory of the local {@code sealift up} cluster that the command uses. Empty for other clusters, or before the lookup. */
     Optional<Path> trial();
   }
 
@@ -89,21 +87,21 @@ public record CommandHints(
   private static List<String> clusterOptions(CommandSpec command) {
     List<String> options =
         command.name().matches(FILE_COMMANDS) ? List.of("--dir") : List.of("--dir", "--context");
-    // In other commands, a lone --dir or --context does not select a cluster.
+    // A command that lacks one of these options uses the other for a different purpose (such as 'login --context'), so hints must not repeat it.
     return command.optionsMap().keySet().containsAll(options) ? options : List.of();
   }
 
-  /** Returns a command line that can be pasted. The command has one or two words. */
+  /** Formats a command line that the user can paste. {@code command} is a subcommand such as {@code "job watch"}. */
   public String command(String command, Object... arguments) {
     return line(Remedy.of("", command, arguments));
   }
 
-  /** Returns the remedy with its purpose. */
+  /** Formats a suggested command as {@code purpose: command line}. */
   public String hint(Remedy remedy) {
     return remedy.purpose() + ": " + line(remedy);
   }
 
-  /** Returns a sentence that ends with its remedy, if it has one. */
+  /** Appends the suggested command, if there is one, to a message. */
   public String appendRemedy(String text, Optional<Remedy> remedy) {
     return remedy.map(command -> text + "; " + hint(command)).orElse(text);
   }

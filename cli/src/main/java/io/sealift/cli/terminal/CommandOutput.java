@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
  * a mixin, it gives the command the option {@code --json}.
  */
 public final class CommandOutput {
-  // The order puts it after the options of the command in the help.
+  // "order = 1" lists --json after the command's other options in the help.
   @Option(names = "--json", order = 1, description = "Print one JSON object and nothing else.")
   private boolean asJson;
 
@@ -26,7 +26,7 @@ public final class CommandOutput {
   private boolean hasPrinted;
   private IntSupplier columns = () -> Integer.MAX_VALUE;
 
-  /** Makes tables fit this width. It is asked for only when a table is printed. */
+  /** Sets the maximum width of tables, in terminal columns. The supplier is called only when a table is printed. */
   public void fitTo(IntSupplier width) {
     columns = width;
   }
@@ -43,7 +43,7 @@ public final class CommandOutput {
 
   /**
    * With {@code --json}, prints the fields of these records and maps as one object. A later field
-   * replaces an earlier one. An answer of the coordinator keeps the fields that its record lacks.
+   * replaces an earlier one. A coordinator's response is printed in full, including JSON fields that this release does not know.
    */
   public void result(Object... parts) {
     if (asJson) {
@@ -51,7 +51,7 @@ public final class CommandOutput {
     }
   }
 
-  /** With {@code --json}, prints a failure as the one object, unless a result came before it. */
+  /** With {@code --json}, prints an error object. Does nothing if a result was already printed, because the output must be a single JSON object. */
   public void failure(ExitCode code, String message) {
     if (!hasPrinted) {
       result(Map.of("error", new ErrorFields(code.value(), message)));
@@ -59,7 +59,7 @@ public final class CommandOutput {
   }
 
   /**
-   * Like {@link #failure}, for a command line whose parsing may have ended before {@code --json}.
+   * Prints a usage error as JSON if the raw arguments contain {@code --json}. They are searched directly, because parsing may have failed before it reached that option.
    */
   public void usageFailure(List<String> arguments, String message) {
     asJson = arguments.contains("--json");
@@ -68,7 +68,7 @@ public final class CommandOutput {
 
   private record ErrorFields(int exitCode, String message) {}
 
-  /** Writes command lines that the user can paste. */
+  /** Returns the formatter for suggested command lines, which the user can paste into a shell. */
   public CommandHints program() {
     return CommandHints.of(command);
   }

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One object of the API as lines for people: the name first, sizes with units, times as ages. */
+/** Formats an image, snapshot, key or job as labelled lines for the {@code show} commands: the name first, sizes with units, times as ages. */
 public final class DetailView {
 
   private final Map<String, Object> values = new LinkedHashMap<>();
@@ -183,7 +183,7 @@ public final class DetailView {
     return "%s (%s). %s".formatted(reason.message(), reason.code(), reason.advice()).strip();
   }
 
-  /** An empty text or an empty {@link Optional} gets no line. */
+  /** Adds a labelled line, unless the value is an empty string or an empty {@link Optional}. */
   private DetailView add(String label, Object value) {
     if (value instanceof Optional<?> optional) {
       optional.ifPresent(present -> add(label, present));
@@ -205,7 +205,7 @@ public final class DetailView {
     return this;
   }
 
-  /** Returns the aligned values, and then the lists. */
+  /** Returns the output lines: the aligned labels and values, followed by nested lists such as the disks. */
   public List<String> lines(Instant now) {
     int width = values.keySet().stream().mapToInt(String::length).max().orElse(0);
     List<String> lines = new ArrayList<>();

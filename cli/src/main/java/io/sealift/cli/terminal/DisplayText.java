@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The words for people in place of the API's constants. */
+/** Converts the API's enum constants and other values to text for the terminal. */
 public final class DisplayText {
   private static final Map<String, String> CONSTANTS =
       Map.of(
@@ -23,7 +23,7 @@ public final class DisplayText {
 
   private DisplayText() {}
 
-  /** The words for a constant, with the note after it: {@code checking} for {@code PREFLIGHT}. */
+  /** Converts an enum constant's name to display text, such as {@code PREFLIGHT} to {@code checking}. Any text after the first space is kept unchanged. */
   public static String constant(String name) {
     int end = name.indexOf(' ');
     String note = end < 0 ? "" : name.substring(end);
@@ -61,7 +61,7 @@ public final class DisplayText {
     return items.stream().map(Object::toString).collect(Collectors.joining(", "));
   }
 
-  /** The end of an access key, as {@code in 89 d 23 h} or {@code expired}. */
+  /** Formats the time until an access key expires, as {@code in 89 d 23 h} or {@code expired}. */
   public static String expiry(Instant time, Instant now) {
     long left = Duration.between(now, time).toSeconds();
     return left > 0 ? "in " + QuantityFormat.duration(left) : "expired";

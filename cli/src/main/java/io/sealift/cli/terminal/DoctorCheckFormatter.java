@@ -6,15 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Prints the doctor's result. It is no table, because a narrow terminal must not cut a cause or a
- * remedy.
+ * Formats the health checks of {@code sealift doctor}. It uses plain lines instead of a table, so that a narrow terminal never cuts an explanation.
  */
 public final class DoctorCheckFormatter {
   private static final String LINE = "%-11s  %-11s  %s";
 
   private DoctorCheckFormatter() {}
 
-  /** One line for each check, and one more for each remedy. */
+  /** Returns a line for each health check, followed by a line with its suggested fix, if any. */
   public static List<String> of(List<DiagnosisApi.CheckJson> checks) {
     List<String> lines = new ArrayList<>();
     for (DiagnosisApi.CheckJson check : checks) {

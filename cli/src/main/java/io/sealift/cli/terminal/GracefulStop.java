@@ -62,7 +62,7 @@ public final class GracefulStop implements AutoCloseable {
     return requested;
   }
 
-  /** Stops interrupting the command, because cleaning up may have to wait. */
+  /** Clears the thread's interrupt flag, and keeps later signals from interrupting it, so that cleanup code can make blocking calls. */
   public void startCleaning() {
     cleaning = true;
     Thread.interrupted();

@@ -5,12 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Tells whether the Debian package has installed another program since this process started. Each
- * program has its own directory, and the link {@code current} beside it names the installed one.
+ * Detects whether Sealift's Debian package was upgraded since this process started. Each installed build has a separate directory, and the symbolic link {@code current} points to the active build.
  */
 public final class PackageUpgrade {
   /**
-   * The prefix of the systemd status of a service that runs a replaced program. Do not change it:
+   * The prefix of the systemd status of a service that still runs the old program after a package upgrade. Do not change it:
    * {@code doctor} of later releases searches for it.
    */
   public static final String NEEDS_RESTART = "needs a restart";

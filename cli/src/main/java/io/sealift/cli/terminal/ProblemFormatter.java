@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** A problem for people: the cause and its remedy, and then its consequences. */
+/** Formats a cluster problem for the terminal: its cause, the suggested fix, and then its consequences. */
 public final class ProblemFormatter {
   /** Limits the listed consequences, because a Kafka outage has one for every site. */
   private static final int MOST_CONSEQUENCES = 8;

@@ -58,7 +58,7 @@ final class ProgressBar {
     }
   }
 
-  /** The line, with the name in {@code nameWidth} columns and {@code columns} at most in all. */
+  /** Renders the bar as a line of at most {@code columns} characters, with the name padded to {@code nameWidth}. */
   String line(int nameWidth, int columns, long now) {
     String start =
         "%s%s  "
@@ -114,7 +114,7 @@ final class ProgressBar {
     return QuantityFormat.duration(Duration.ofNanos(now - startedAt).toSeconds());
   }
 
-  /** The rate since a time, or nothing when no bytes have moved. */
+  /** Formats the transfer rate between two {@link System#nanoTime} values. Empty if no bytes were transferred. */
   private String pace(long now, long since, long bytesThen) {
     return bytesDone > bytesThen && now > since
         ? QuantityFormat.rate(bytesDone - bytesThen, Duration.ofNanos(now - since))

@@ -87,7 +87,7 @@ public final class ProgressBars implements ProgressDisplay {
 
   /** Moves to the first line that was drawn and clears the rest of the screen. */
   private void erase(int width) {
-    // A terminal that became narrower has wrapped the lines.
+    // Count screen rows, not lines: the lines have wrapped if the terminal was made narrower.
     int rows = drawn.stream().mapToInt(line -> 1 + Math.max(0, line.length() - 1) / width).sum();
     if (rows > 0) {
       out.print("\u001b[%dA\r\u001b[J".formatted(rows));
@@ -100,7 +100,7 @@ public final class ProgressBars implements ProgressDisplay {
     if (!bars.isEmpty()) {
       draw(nanoTime.getAsLong());
     }
-    // The lines stay. Later output follows them.
+    // Forget the bars without erasing them, so that they stay on the screen above later output.
     bars.clear();
     drawn = List.of();
   }

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Prints progress as plain lines, for logs. A task that ends within ten seconds prints none,
- * because its command prints the result. A longer one prints a line each time its age has doubled,
+ * because its command prints the result. A longer one prints a line each time its running time has doubled,
  * at each change of state, and at its end.
  */
 public final class ProgressLines implements ProgressDisplay {

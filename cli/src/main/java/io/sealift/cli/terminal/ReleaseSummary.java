@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Groups machines by their release of Sealift, so that thirty equal ones take one line. */
+/** Groups machines by their release of Sealift, so that the output needs only one line for each release. */
 public final class ReleaseSummary {
   private final Set<String> same = new HashSet<>();
   private final Map<String, Set<String>> others = new TreeMap<>();
@@ -45,7 +45,7 @@ public final class ReleaseSummary {
     return lines;
   }
 
-  /** Names each machine that differs from the head office. */
+  /** Returns wrapped lines that list, by release, the machines that run another Sealift release than the head office. */
   private List<String> named(String format, int columns) {
     List<String> lines = new ArrayList<>();
     others.forEach(

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reports the state of a service to systemd, and does nothing in other processes. Runs {@code
+ * Reports the state of a service to systemd, and does nothing if systemd has not started this process. Runs {@code
  * systemd-notify}, because Java 17 has no Unix datagram sockets. So units need {@code
  * NotifyAccess=all}.
  */
@@ -35,7 +35,7 @@ public final class Systemd {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }
-    // A line break would start another command to systemd, and the line may quote a server.
+    // Replace control characters: the status may contain a server's text, and a newline in it could inject another systemd notification.
     List<String> command =
         new ArrayList<>(List.of("systemd-notify", "--status=" + line.replaceAll("\\p{Cc}", " ")));
     command.addAll(options);

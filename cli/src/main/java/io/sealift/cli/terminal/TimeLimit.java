@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Interrupts the thread that creates it, unless that thread closes it in time. */
+/** A timeout for a command. It interrupts the thread that created it, unless {@link #close} is called first. */
 public final class TimeLimit implements AutoCloseable {
   private final Thread command = Thread.currentThread();
   private boolean closed;
   private boolean over;
 
-  /** Starts the time. Without a limit, nothing happens. */
+  /** Starts the timer. If {@code limit} is empty, the timer never expires. */
   public TimeLimit(Optional<Duration> limit) {
     limit.ifPresent(
         time ->

@@ -5,7 +5,7 @@ import io.sealift.client.report.QuantityFormat;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Knows what a command waits for, so that a timeout can name it. For one thread. */
+/** Records what a command is waiting for, so that its timeout message can say so. Not thread-safe. */
 public final class WaitReasonTracker {
   private final Consumer<String> notes;
   private String current = "";
@@ -29,7 +29,7 @@ public final class WaitReasonTracker {
     }
   }
 
-  /** The failure of a command that has used up this time. */
+  /** Creates the error for a command that has exceeded its timeout. It says what the command was waiting for. */
   public CommandFailure timedOut(Duration limit) {
     return CommandFailure.failed(
         "timed out after "

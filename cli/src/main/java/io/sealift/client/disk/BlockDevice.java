@@ -61,7 +61,7 @@ public final class BlockDevice {
           return Optional.of(Path.of("/dev", device));
         }
       } catch (IOException e) {
-        // It is no loop device, or was detached just now.
+        // Skip this device: it is not a loop device, or has just been detached.
       }
     }
     return Optional.empty();

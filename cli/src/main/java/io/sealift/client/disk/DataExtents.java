@@ -29,8 +29,7 @@ final class DataExtents implements AutoCloseable {
   private final int descriptor;
 
   /**
-   * The last data that was found. A file system may look at every page to find the end of the data,
-   * so it is not asked again for each segment.
+   * Caches the last data extent found, because {@code SEEK_HOLE} may scan every page and is too slow to repeat for each segment.
    */
   private volatile Extent last = new Extent(0, 0);
 
@@ -44,7 +43,7 @@ final class DataExtents implements AutoCloseable {
     this.descriptor = descriptor;
   }
 
-  /** Opens the file a second time, only to find its data. */
+  /** Opens the file a second time, to get a native descriptor for finding its holes. */
   static DataExtents of(Path file) {
     if (isSmall(file) || !Platform.isLinux()) {
       return new DataExtents(UNKNOWN);
@@ -52,13 +51,13 @@ final class DataExtents implements AutoCloseable {
     try {
       return new DataExtents(Libc.open(file.toString(), Libc.CLOSE_ON_EXEC));
     } catch (LastErrorException | LinkageError e) {
-      // Without this information, the whole file is read. This is slower, but correct.
+      // If holes cannot be detected, the whole file is read. This is slower, but correct.
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("holes are not known");
       return new DataExtents(UNKNOWN);
     }
   }
 
-  /** Whether the import of a file does not need the native library. */
+  /** Whether the file is so small that reading it whole is faster than loading the native library to find its holes. */
   static boolean isSmall(Path file) {
     return Files.isRegularFile(file) && file.toFile().length() <= SMALL_BYTES;
   }
@@ -91,7 +90,7 @@ final class DataExtents implements AutoCloseable {
       return known.end();
     }
     try {
-      // Another program can turn the data into a hole at any time.
+      // Advance by at least one byte, in case another program has just punched a hole here.
       long end = Math.max(position + 1, Libc.lseek(descriptor, position, SEEK_HOLE));
       last = new Extent(position, end);
       return end;

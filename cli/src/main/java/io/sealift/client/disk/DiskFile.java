@@ -92,7 +92,7 @@ public final class DiskFile implements LocalDisk {
         }
       }
     } catch (ClosedChannelException e) {
-      // The transfer is stopping. It may be retried.
+      // An interrupt or close() has closed the channel. Report a cancellation, not a permanent file error.
       throw new FailureException(FailureCode.CANCELLED, "the transfer was interrupted", e);
     } catch (IOException e) {
       throw new LocalFileException("cannot read %s: %s".formatted(path, e.getMessage()), e)

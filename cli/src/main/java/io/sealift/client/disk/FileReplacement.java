@@ -31,7 +31,7 @@ public final class FileReplacement {
    * Checks that a regular file can be replaced. Changes nothing.
    *
    * @throws LocalFileException.InUse if a VM uses it
-   * @throws CommandFailure if its rights cannot be kept, or should not
+   * @throws CommandFailure if its owner and permissions cannot safely be copied to a new file
    */
   public static void check(Path file) throws IOException, CommandFailure {
     QemuImageLock.requireUnused(file);
@@ -60,7 +60,7 @@ public final class FileReplacement {
     PosixFileAttributeView view = view(newer);
     PosixFileAttributes found = view.readAttributes();
     boolean isForeign = !found.owner().equals(wanted.owner());
-    // Refused, because anybody can place a file in /tmp, and would then own the exported disk.
+    // Refuse another user's file in a directory such as /tmp: an attacker could create it there, and would then own the exported disk.
     if (isForeign && (mode(Directories.of(older)) & STICKY_AND_OPEN) == STICKY_AND_OPEN) {
       throw CommandFailure.refused(
           "--output: %s belongs to %s, and all users can create files there; choose another output"
@@ -70,7 +70,7 @@ public final class FileReplacement {
       if (!found.group().equals(wanted.group())) {
         view.setGroup(wanted.group());
       }
-      // The group bits are the ACL's mask. If they are zero, the ACL grants nothing.
+      // Copy the ACL only if a group bit is set: these bits are its mask, so it grants nothing otherwise.
       if ((mode(older) & GROUP_BITS) != 0 && Platform.isLinux()) {
         passAccessList(older, newer);
       }

@@ -17,7 +17,7 @@ public sealed interface LocalDisk extends FileDisk.SparseFile, Closeable
   void requireIntact() throws IOException, InterruptedException;
 
   /**
-   * Like {@link #requireIntact}, for use after the last read; it may take longer.
+   * Checks after the last read that the disk is unchanged. May be slower and more thorough than {@link #requireIntact}.
    *
    * @throws LocalFileException if the disk may have changed since it was opened
    */

@@ -38,7 +38,7 @@ public final class NbdSnapshot implements LocalDisk {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The wait before the final check. When libvirt aborts a backup job, its export briefly serves
+   * The delay before checking, after the last read, that the NBD export still exists. When libvirt aborts a backup job, its export briefly serves
    * the live disk before it closes.
    */
   private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
@@ -54,7 +54,7 @@ public final class NbdSnapshot implements LocalDisk {
   private final NbdAddress address;
   private final SocketChannel channel;
 
-  /** Only this thread uses the channel. An interrupt of a caller would close it. */
+  /** Runs all socket I/O, because interrupting a caller's thread during I/O would close the channel. */
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(work -> new Thread(work, "nbd-client"));
 

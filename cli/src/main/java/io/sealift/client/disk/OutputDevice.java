@@ -99,7 +99,7 @@ public final class OutputDevice implements AutoCloseable {
    */
   public void erase(long start, long end) throws LocalFileException {
     try {
-      // Hole punching fails unless the device guarantees to read back zeros.
+      // Punching a hole is safe: it fails unless the device guarantees that the range reads as zeros.
       Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
     } catch (LastErrorException e) {
       for (long at = start; at < end; at += ZERO_BYTES) {

@@ -12,9 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The uncompressed clusters of a qcow2 file, at their places on its disk. Everything else reads as
- * zeros, also a backing file and damage. So these bytes are only candidates: the caller must verify
- * each block's hash. Opens no other file. Safe for use by as many threads as its file.
+ * A best-effort reader of a qcow2 file's virtual disk. It returns only uncompressed clusters; compressed, damaged or backing-file data reads as zeros. So the caller must verify
+ * each block's hash. Opens no other file. Thread-safe if the underlying file is.
  */
 public final class Qcow2Clusters implements FileDisk.SparseFile {
   private static final int HEADER_BYTES = 48;
@@ -63,7 +62,7 @@ public final class Qcow2Clusters implements FileDisk.SparseFile {
     return clusters;
   }
 
-  /** Returns no bytes for a range outside the file. */
+  /** Reads a byte range, or returns an empty buffer if the range is not within the file. */
   private static ByteBuffer range(FileDisk.SparseFile file, long position, int length)
       throws FailureException {
     if (position < 0 || position > file.sizeBytes() - length) {
@@ -86,7 +85,7 @@ public final class Qcow2Clusters implements FileDisk.SparseFile {
     }
   }
 
-  /** Returns the number of added clusters. */
+  /** Records the uncompressed clusters of one L2 table, and returns their number. */
   private long addClusters(ByteBuffer l2, long start, int clusterBytes) {
     long added = 0;
     for (long at = start; l2.hasRemaining() && runs.size() < MAX_RUNS; at += clusterBytes) {
@@ -109,7 +108,7 @@ public final class Qcow2Clusters implements FileDisk.SparseFile {
     }
   }
 
-  /** Returns the first run that ends after this position, or an empty sentinel run. */
+  /** Returns the first extent that ends after this disk offset, or an empty sentinel extent. */
   private Extent runFrom(long position) {
     int found =
         Collections.binarySearch(

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 public final class QemuImageLock {
   private static final Range ANY_USE = new Range(100, 299);
 
-  /** The permissions "write", "write unchanged" and "resize". */
+  /** The file bytes that QEMU locks for the permissions "write", "write unchanged" and "resize". */
   private static final Range WRITING = new Range(101, 103);
 
   // From asm-generic/fcntl.h: two commands, two types of locks, and the layout of struct flock.
@@ -88,7 +88,7 @@ public final class QemuImageLock {
     if (DiskSource.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
       return true;
     }
-    // Reads the list of locks, because that is faster than loading the native library.
+    // For a small local file, check /proc/locks first, because that is faster than loading the native library.
     if (DataExtents.isSmall(disk) && isLocal(disk) && !isListed(disk, range)) {
       return false;
     }
@@ -100,8 +100,7 @@ public final class QemuImageLock {
   }
 
   /**
-   * A lock belongs to one device file, and libvirt gives each VM its own /dev. So this looks at the
-   * open files of all processes. Only root sees those of other users.
+   * Whether a process has locked this device through another device file, as happens because libvirt gives each VM its own /dev. Scans the open files of all processes; only root sees those of other users.
    */
   private static boolean isLockedUnderAnotherName(Path device, Range range) {
     for (File process : entries(PROCESSES)) {

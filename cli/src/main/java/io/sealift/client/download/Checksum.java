@@ -91,7 +91,7 @@ public record Checksum(String hex) {
     return hex.length() == SHA256_DIGITS ? 256 : 512;
   }
 
-  /** As {@code sha256:HEX}, in lower case. */
+  /** Formats the checksum like {@code sha256:HEX}, in lower case. */
   @Override
   public String toString() {
     return "sha" + bits() + ":" + hex;

@@ -19,8 +19,7 @@ public final class ChecksumList {
   private ChecksumList() {}
 
   /**
-   * Returns the checksum of a file; SHA-512 if the list has both. An entry in a directory counts
-   * only if no entry has exactly this name.
+   * Returns the checksum of a file; prefers SHA-512 to SHA-256. An entry such as {@code dir/name} is used only if no entry matches the name exactly.
    *
    * @param name the file's name without a directory; if it is empty, the list must have only one
    *     checksum
@@ -29,7 +28,7 @@ public final class ChecksumList {
    */
   public static Checksum find(byte[] list, String name) throws CommandFailure {
     String text = ChecksumLine.textOf(list);
-    // A file with only the digits, as Alpine's NAME.sha512.
+    // Accept a file that contains only the hex digest, such as Alpine's NAME.sha512.
     if (text.strip().matches("[0-9a-fA-F]{128}|[0-9a-fA-F]{64}")) {
       return new Checksum(text.strip());
     }
@@ -52,7 +51,7 @@ public final class ChecksumList {
       throw CommandFailure.refused("is not a list of SHA-256 or SHA-512 checksums with file names");
     }
     Set<Checksum> found = exact.isEmpty() ? inDirectories : exact;
-    // In different directories, a SHA-256 and a SHA-512 may belong to different files.
+    // Allow one checksum per algorithm only for an exact name match: entries in different directories may describe different files.
     long allowed = exact.isEmpty() ? 1 : found.stream().map(Checksum::bits).distinct().count();
     if (found.size() > allowed) {
       throw CommandFailure.refused(

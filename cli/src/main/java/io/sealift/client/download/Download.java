@@ -157,8 +157,7 @@ public final class Download implements AutoCloseable {
       // complete.
       Map<String, String> headers =
           new HashMap<>(Map.of("Range", "bytes=%d-".formatted(part.size() - 1)));
-      // Sends the validator only without a checksum. Mirrors have different validators for one
-      // file, and a checksum detects a changed file anyway.
+      // Send If-Range only if no checksum is expected: mirrors have different ETags for the same file, and the checksum detects a changed file anyway.
       if (expected.isEmpty()) {
         headers.put("If-Range", part.validator());
       }
@@ -181,7 +180,7 @@ public final class Download implements AutoCloseable {
     }
   }
 
-  /** The size of the file if the answer continues it, or -1. Some servers ignore If-Range. */
+  /** Returns the file's total size if the response correctly resumes the partial download, or else -1. Checks the headers itself, because some servers ignore {@code If-Range}. */
   private long continuedTotal(HttpCall response, PartialDownload part) {
     Matcher range = RANGE.matcher(response.header("Content-Range"));
     if (response.status() != HttpURLConnection.HTTP_PARTIAL || !range.matches()) {
@@ -220,7 +219,7 @@ public final class Download implements AutoCloseable {
       throw refused(
           "the server sent a web page or a message, not a disk; check the URL, or use --checksum");
     }
-    // Some servers state the compression of a .gz file as its encoding.
+    // Refuse an encoded body, except for .gz and .zst files: some servers declare the file's own compression as Content-Encoding.
     if (!response.header("Content-Encoding").matches("(?i)|identity|aws-chunked|utf-?8")
         && !address.fileName().matches("(?is).*\\.(gz|zst)")) {
       throw refused(
@@ -235,9 +234,9 @@ public final class Download implements AutoCloseable {
   }
 
   /**
-   * Appends the body.
+   * Appends the response body to the partial file, and returns the file's size.
    *
-   * @param known the first bytes of the body, which the file has already
+   * @param known how many leading bytes of the body to skip, because the file already has them
    * @param total the size of the whole file, or -1
    */
   private long copy(
@@ -306,12 +305,12 @@ public final class Download implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Whether this run has left bytes that the next run can use. */
+  /** Whether downloaded bytes remain on disk, from which the next run of the command can resume. */
   public boolean hasBytes() {
     return lock.isPresent() && file().toFile().length() > 0;
   }
 
-  /** Deletes the file, and all files beside it. */
+  /** Deletes this download's directory, with the downloaded file and its state. */
   public void delete() throws IOException {
     if (lock.isPresent()) {
       Directories.delete(entry);

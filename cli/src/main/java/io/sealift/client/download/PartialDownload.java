@@ -20,7 +20,7 @@ import java.util.Optional;
 final class PartialDownload implements AutoCloseable {
   private static final long SAVE_EVERY_BYTES = 128 << 20;
 
-  /** Not a channel, because an interrupt would close that. */
+  /** The downloaded file. A {@code FileChannel} is avoided, because a thread interrupt would close it. */
   private final RandomAccessFile content;
 
   private final StateFile<State> stateFile;
@@ -33,7 +33,7 @@ final class PartialDownload implements AutoCloseable {
   /**
    * Opens or creates the file. The caller has its lock.
    *
-   * @param checksum the expected one, or an empty text; bytes for another checksum are dropped
+   * @param checksum the expected checksum, or an empty string; bytes downloaded earlier for a different checksum are discarded
    */
   PartialDownload(Path file, String checksum) throws IOException {
     this.stateFile = ClientCodec.file(file.resolveSibling(".state.json"), State.class);
@@ -79,7 +79,7 @@ final class PartialDownload implements AutoCloseable {
     return validator;
   }
 
-  /** Truncates the file to restart the download, and records the new validator and total size. */
+  /** Truncates the file to restart the download, and records the new HTTP validator (ETag or Last-Modified) and total size. */
   void restart(String newValidator, long newTotal) {
     validator = newValidator;
     total = newTotal;

@@ -63,8 +63,8 @@ public final class WebClient {
   /**
    * Creates a client with custom timeouts.
    *
-   * @param stall ends a connection without progress
-   * @param timeout ends the retries without progress
+   * @param stall how long a connection may stall before it is closed
+   * @param timeout how long to keep retrying while no new bytes arrive
    */
   WebClient(
       Map<String, String> environment, Consumer<String> notes, Duration stall, Duration timeout) {
@@ -140,7 +140,7 @@ public final class WebClient {
     }
   }
 
-  /** Returns the first answer that is no redirect. */
+  /** Sends a GET request, follows redirects, and returns the final response. */
   HttpCall get(DownloadUrl address, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
     DownloadUrl current = address;
@@ -229,7 +229,7 @@ public final class WebClient {
     return problem instanceof UnknownHostException ? "unknown host " + text : text;
   }
 
-  /** Fails for any other status. The message has none of the server's text. */
+  /** Throws unless the response has the expected status. The error never quotes the server's untrusted text. */
   static void requireStatus(DownloadUrl address, HttpCall response, int expected)
       throws IOException, CommandFailure {
     int status = response.status();

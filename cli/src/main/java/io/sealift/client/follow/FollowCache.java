@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * the next one needs only its changes. One thread uses it.
  */
 public record FollowCache(Path directory, FollowEntry entry) {
-  /** The ending of a disk that is being written. */
+  /** The file name suffix of a disk that is being written. */
   public static final String PART = ".part";
 
   /** The directory for the files that a platform needs only while it adds a template. */
@@ -40,9 +40,9 @@ public record FollowCache(Path directory, FollowEntry entry) {
   }
 
   /**
-   * Locks out other passes of this entry until the returned channel is closed.
+   * Locks this cache against concurrent runs of {@code image follow} until the returned channel is closed.
    *
-   * @throws CommandFailure with {@code REFUSED} if another pass is running
+   * @throws CommandFailure with {@code REFUSED} if another run holds the lock
    */
   public FileChannel lock() throws IOException, CommandFailure {
     FileChannel lock =
@@ -70,7 +70,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
    * Ensures that the cache has space for a version. Evicts the older disks if that suffices: a full
    * download is better than an outdated host.
    *
-   * @param scratchBytes the platform's own files
+   * @param scratchBytes the size of the temporary files that the platform's import needs
    */
   void makeRoom(NewTemplate template, long scratchBytes) throws IOException {
     long needed = template.fileBytes() + scratchBytes;
@@ -93,8 +93,8 @@ public record FollowCache(Path directory, FollowEntry entry) {
   }
 
   /**
-   * Cleans up after a failed pass. Partial downloads are kept for resuming, unless free space is
-   * down to the reserve.
+   * Cleans up after a failed template update. Partial downloads are kept for resuming, unless free space is
+   * down to the configured minimum.
    */
   void afterFailure() throws IOException {
     Directories.delete(directory.resolve(SCRATCH));
@@ -132,7 +132,7 @@ public record FollowCache(Path directory, FollowEntry entry) {
   }
 
   /**
-   * Takes the lock that serializes disk writes of this user's entries, so that they cannot count on
+   * Takes the lock that serializes disk writes among all of this user's {@code image follow} subscriptions, so that they cannot count on
    * the same free space. Closing the channel releases it.
    */
   FileChannel awaitTurn(UserMessages notes) throws IOException {

@@ -27,8 +27,7 @@ import java.util.TreeMap;
  *     from
  * @param reserveBytes the space that stays free in the cache and on the platform; see {@link
  *     SpaceCheck} for the default
- * @param trust the absolute path of the public keys, of which one must have signed a version. Each
- *     pass reads it
+ * @param trust the absolute path of the public keys, of which one must have signed a version. The file is read again for each update
  */
 public record FollowEntry(
     String image,
@@ -42,10 +41,10 @@ public record FollowEntry(
     Optional<Long> reserveBytes,
     Optional<String> trust) {
 
-  /** The kind of an entry that calls the user's program. */
+  /** The value of {@link #kind} that hands each new version to the user's own program ({@code --run}). */
   public static final String RUN = "run";
 
-  /** Names the entry on its host, as {@code web-incus}. */
+  /** Returns this subscription's id on its host: the template name and the platform kind, such as {@code web-incus}. */
   public String id() {
     return name + "-" + kind;
   }
@@ -59,7 +58,7 @@ public record FollowEntry(
   }
 
   /**
-   * Returns the entry's platform, and calls no program yet.
+   * Creates the adapter for the configured virtualization platform, without running any external program.
    *
    * @throws CommandFailure with {@code USAGE} if the destination is malformed, or does not support
    *     {@code --bus}
@@ -98,8 +97,9 @@ public record FollowEntry(
   }
 
   /**
-   * Returns a platform object's ownership tag if this entry created the object. Fails if a foreign
-   * object uses the entry's template name.
+   * Returns the tag {@code found} if it shows that this subscription created the template {@code object}. 
+ * @param hasName whether that template uses this subscription's template name
+ * @throws CommandFailure if the template uses the name but was not created by this subscription
    */
   Optional<OwnershipTag> own(Optional<OwnershipTag> found, boolean hasName, String object)
       throws CommandFailure {

@@ -35,15 +35,15 @@ public final class FollowPass {
   private Optional<Integer> version;
   private boolean wasRefused;
 
-  /** Why an unfinished template is still there. */
+  /** The error message if removing an incompletely imported template has failed. */
   private Optional<String> unfinished = Optional.empty();
 
   /** The ids of the templates that this pass could not remove, and will not try again. */
   private final Set<String> stayed = new HashSet<>();
 
-  /** The region that a pass reads. */
+  /** Supplies the versions and disks of the followed image from its region. */
   public interface ImageSource {
-    /** Returns the region's versions of the entry's image. */
+    /** Returns the region's versions of the followed image. */
     SiteCatalog catalog() throws IOException, InterruptedException;
 
     /** Returns the sizes of an image's disks, in their order. Reads no block. */
@@ -55,9 +55,9 @@ public final class FollowPass {
   }
 
   /**
-   * Prepares a pass without running it.
+   * Prepares one update of the platform's template, without running it.
    *
-   * @param version the one that the platform had after the last pass
+   * @param version the version of the platform's current template after the previous update
    * @param notes gets a line for each change
    */
   public FollowPass(
@@ -88,7 +88,7 @@ public final class FollowPass {
   /**
    * Adds the latest version's template if needed, makes it current, and prunes old ones.
    *
-   * @throws OutdatedVersionException if the site's offer is outdated, or an unjustified rollback
+   * @throws OutdatedVersionException if the site reports an outdated latest version, or an older version without a signed rollback
    * @throws InsufficientSpaceException if the cache or the platform lacks the space
    */
   public void run(ImageSource source, RollbackGuard seen)
@@ -104,7 +104,7 @@ public final class FollowPass {
                     new IOException(
                         "%s is no name of a released version".formatted(entry.image())));
     if (!seen.admit(latest, history, present)) {
-      // The region is behind the host, perhaps after losing its disk. Keep the host's template.
+      // The region's latest version is older than the host's, perhaps because the region lost its disk. Keep the host's template.
       cache.tidy(SnapshotGeometry.MAX_DISKS);
       return;
     }
@@ -149,9 +149,9 @@ public final class FollowPass {
   }
 
   /**
-   * Removes the incomplete templates of a killed pass, and returns the complete ones.
+   * Removes incomplete templates that an interrupted run left behind, and returns the complete templates.
    *
-   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
+   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the configured template name
    */
   public List<Template> completeTemplates()
       throws IOException, InterruptedException, CommandFailure {
@@ -190,7 +190,7 @@ public final class FollowPass {
       try {
         writing.requireRoom();
       } catch (InsufficientSpaceException e) {
-        // Prune early only if space is short, so that a command with bad options changes nothing.
+        // Delete old templates before the import only if space is short, so that otherwise a command with bad options changes nothing.
         pruning.run();
         writing.requireRoom();
       }
@@ -209,8 +209,7 @@ public final class FollowPass {
   }
 
   /**
-   * Writes the disks under the lock that all entries share, and holds it until the checked free
-   * space has been used.
+   * Downloads a template's disks under a lock that all of the user's {@code image follow} runs share. Holds the lock until the checked free space is used, so that two runs cannot count on the same space.
    */
   private final class LockedDiskWriter implements TemplatePlatform.DiskFiles, AutoCloseable {
     private final NewTemplate template;
@@ -261,8 +260,7 @@ public final class FollowPass {
   /**
    * Removes templates that are replaced, withdrawn, or beyond the number to keep.
    *
-   * @param hasLatest whether the latest version's template is there. Until then, another one of it
-   *     stays
+   * @param hasLatest whether the wanted template of the latest version exists; if not, other templates of that version are kept
    */
   private void removeUnwanted(
       List<Template> others, int latest, NameHistory history, boolean hasLatest)

@@ -21,37 +21,36 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Manages the systemd timers of {@code image follow}. Each has a description, and a script that
- * makes one pass. Only root can read them, because both can contain an access key.
+ * Manages the systemd timers of {@code image follow}. Each timer has a JSON settings file, and a script that updates the template once. Only root can read these files, because they can contain an access key.
  */
 public final class FollowTimers {
   private static final Path SAVED = Path.of("/etc/sealift-follow");
   private static final Path UNITS = Path.of("/etc/systemd/system");
   private static final String UNIT = "sealift-follow@";
 
-  /** The variable that a timer's script sets. Only passes with it back off after a failure. */
+  /** The environment variable that marks a run as started by a systemd timer. Only such runs back off after a failure. */
   public static final String BY_TIMER = "SEALIFT_BY_TIMER";
 
-  /** These variables name files that root runs, or that say which servers it trusts. */
+  /** Matches environment variables that point to programs or trust settings, which must belong to root because the timer runs as root. */
   private static final Pattern NAMES_A_FILE =
       Pattern.compile(
           "JAVA_HOME|SEALIFT_CA|INCUS_(CONF|DIR|GLOBAL_CONF)|REGISTRY_AUTH_FILE|SSL_CERT_\\w+|OS_(CACERT|CLIENT_CONFIG_FILE)");
 
-  /** The platforms' programs find their servers and logins by these variables. */
+  /** Matches the environment variables that are copied into a timer's script, because tools such as {@code openstack} need them to find their servers and credentials. */
   private static final Pattern NEEDED =
       Pattern.compile(
           "PATH|HOME|XDG_(CONFIG|CACHE)_HOME|(OS|INCUS)_\\w+|REGISTRY_AUTH_FILE|SSL_CERT_\\w+"
               + "|SEALIFT_(CA|JAVA_OPTS)|JAVA_HOME|(?i:(https?|no)_proxy)");
 
   /**
-   * An entry with a timer.
+   * The saved settings of one installed timer.
    *
-   * @param directory has its disks and its last result
+   * @param directory the cache directory, with the downloaded disks and the last run's result
    * @param variables the environment of its script; absent if 0.1.0 installed the timer
    */
   public record Saved(
       FollowEntry entry, String directory, Optional<Map<String, String>> variables) {
-    /** Leaves out the variables, because they can contain an access key. */
+    /** Returns only the systemd unit name. Omits the environment variables, because they can contain an access key. */
     @Override
     public String toString() {
       return unit(entry);
@@ -66,7 +65,7 @@ public final class FollowTimers {
   }
 
   /**
-   * Returns all entries that have a timer.
+   * Returns the saved settings of all installed timers.
    *
    * @throws IOException if timers exist and the user is not root
    */
@@ -81,7 +80,7 @@ public final class FollowTimers {
   }
 
   /**
-   * Returns the variables of a timer, with its login.
+   * Returns the environment variables of a timer's script, including its cluster credentials.
    *
    * @throws IOException if 0.1.0 installed the timer, and its script is unreadable
    */
@@ -91,7 +90,7 @@ public final class FollowTimers {
         : legacyVariables(Files.readString(SAVED.resolve(timer.entry().id() + ".sh")));
   }
 
-  /** Parses a script of 0.1.0, which saved the variables nowhere else. */
+  /** Extracts the environment variables from a timer script of Sealift 0.1.0, which saved them nowhere else. */
   static Map<String, String> legacyVariables(String script) {
     Map<String, String> variables =
         ClusterFinder.read(script.replaceAll("(?m)^export |^exec .*", ""));
@@ -99,12 +98,12 @@ public final class FollowTimers {
     return variables;
   }
 
-  /** Whether a timer has an entry with this id. False for a user who cannot see the timers. */
+  /** Whether a timer is installed under the id of {@code entry}. False for a user who cannot see the timers. */
   public static boolean has(FollowEntry entry) {
     return Files.exists(SAVED.resolve(entry.id() + ".json"));
   }
 
-  /** Whether a timer repeats exactly this entry, with all its options. */
+  /** Whether a timer is installed with exactly the settings of {@code entry}. */
   public static boolean repeats(FollowEntry entry) throws IOException {
     return all().stream().map(Saved::entry).anyMatch(entry::equals);
   }
@@ -117,8 +116,8 @@ public final class FollowTimers {
   /**
    * Adds or replaces a timer.
    *
-   * @param command makes one pass
-   * @param cluster the variables that name the cluster, unless the command does
+   * @param command the command line that the timer runs
+ * @param cluster the variables that name the cluster, unless the command does
    */
   public static void install(
       FollowEntry entry,
@@ -139,7 +138,7 @@ public final class FollowTimers {
     Directories.createPrivate(SAVED);
     StateFile<Saved> description =
         ClientCodec.file(SAVED.resolve(entry.id() + ".json"), Saved.class);
-    // Refuses to replace the timer of a newer release.
+    // This read throws if the file needs a newer Sealift release, so such a timer is never overwritten.
     var unused = description.readUnlessDamaged();
     AtomicFile.writePrivate(SAVED.resolve(entry.id() + ".sh"), script.toString());
     description.write(new Saved(entry, programs.directory().toString(), Optional.of(variables)));
@@ -153,7 +152,7 @@ public final class FollowTimers {
     programs.run("systemctl", "enable", "--now", unit(entry) + ".timer");
   }
 
-  /** Runs a timer's pass at once. That shows whether its script has all it needs. */
+  /** Starts a timer's systemd service immediately. That shows whether its script has all it needs. */
   public static void runNow(FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "start", unit(entry) + ".service");
@@ -205,7 +204,7 @@ public final class FollowTimers {
             .collect(Collectors.joining());
   }
 
-  /** Ends a timer and its running pass. */
+  /** Disables a timer, stops its service if it is running, and deletes its files. */
   public static void remove(FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     programs.run("systemctl", "disable", "--now", unit(entry) + ".timer");
@@ -213,7 +212,7 @@ public final class FollowTimers {
     // With a glob, reset-failed also succeeds if the unit never failed.
     programs.run("systemctl", "reset-failed", unit(entry) + ".service*");
     Files.deleteIfExists(limitsOf(entry));
-    // The directory stays if the user has edited the unit.
+    // Delete the systemd drop-in directory, unless it still contains the user's own overrides.
     var unused = limitsOf(entry).resolveSibling("").toFile().delete();
     Files.deleteIfExists(SAVED.resolve(entry.id() + ".sh"));
     Files.deleteIfExists(SAVED.resolve(entry.id() + ".json"));

@@ -52,7 +52,7 @@ record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements 
             .strip();
     List<Template> found = new ArrayList<>();
     for (GlanceImage image : images()) {
-      // An administrator also sees the private images of all other projects.
+      // Check the owning project, because an OpenStack administrator also sees other projects' images.
       boolean isOwn = image.project().equals(Optional.of(project));
       boolean hasName =
           image.name().equals(Optional.of(entry.name()))
@@ -99,8 +99,7 @@ record GlancePlatform(FollowEntry entry, HostCommandRunner programs) implements 
   }
 
   /**
-   * Names can repeat in Glance, so the old image must give its name up. Its tags and its visibility
-   * move first.
+   * Moves the user's tags, the visibility and then the name from the old images to {@code wanted}. The old images must be renamed explicitly, because Glance allows duplicate names.
    */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The user's own program as a platform. A file notes the version for which it has succeeded. */
+/** Hands each new version to the user's program ({@code --run}) instead of a virtualization platform. A file records the last version for which the program succeeded. */
 record HookPlatform(FollowEntry entry, HostCommandRunner programs) implements TemplatePlatform {
 
   private Path succeeded() {
@@ -58,12 +58,12 @@ record HookPlatform(FollowEntry entry, HostCommandRunner programs) implements Te
 
   @Override
   public void makeCurrent(Template wanted, List<Template> others) {
-    // The only template is always the current one.
+    // Nothing to do: only one version is recorded, and it always counts as current.
   }
 
   @Override
   public void remove(Template template) {
-    // The program keeps or deletes its earlier versions itself.
+    // Nothing to do: the user's program keeps or deletes its earlier versions itself.
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** VM images in the default project of Incus, through {@code incus}. The names are aliases. */
+/** Manages VM images in the default Incus project through the {@code incus} tool. Template names are image aliases. */
 record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements TemplatePlatform {
   private static final String IMAGES = "/1.0/images";
   private static final String ALIASES = IMAGES + "/aliases";
@@ -22,7 +22,7 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
   private static final String BIOS = "sealift-bios";
   private static final String UEFI = "sealift-uefi";
 
-  /** The ending of a profile's name if it adds a TPM. */
+  /** The name suffix of the Incus profiles for Windows, which add a TPM device. */
   private static final String WINDOWS = "-windows";
 
   private record NamedResource(String name) {}
@@ -109,7 +109,7 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
     Path scratch = FollowCache.scratch(programs.directory());
     Path yaml = scratch.resolve("metadata.yaml");
     Path archive = scratch.resolve("metadata.tar");
-    // The text makes the fingerprint differ from that of other entries with the same disk.
+    // Include the template name in the description, so that the same disk imported under two names gets two Incus fingerprints.
     Map<String, Object> metadata =
         Map.of(
             "architecture", template.isArm() ? "aarch64" : "x86_64",
@@ -120,7 +120,7 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
     List<String> words = new ArrayList<>(List.of("incus", "image", "import", "--project=default"));
     words.addAll(List.of(archive.toString(), disks.get(0).toString()));
     if (template.isWindows()) {
-      // Incus then gives the VM the clock and the devices that Windows expects.
+      // With this property, Incus gives the VM the clock and the devices that Windows expects.
       words.add("os=Windows");
     }
     entry.settings().forEach((key, value) -> words.add(key + "=" + value));
@@ -156,7 +156,7 @@ record IncusPlatform(FollowEntry entry, HostCommandRunner programs) implements T
     String own = properties.getOrDefault(PROFILE, BIOS);
     createProfile(own);
     List<String> profiles = new ArrayList<>(before.profiles().orElse(List.of("default")));
-    // Later profiles win, so Sealift's takes the place of its predecessor.
+    // Replace Sealift's old profile at the same list position, because later Incus profiles override earlier ones.
     profiles.replaceAll(name -> name.startsWith(BIOS) || name.startsWith(UEFI) ? own : name);
     profiles.add(own);
     // Parse the text output, because "public" cannot be a Java record component.

@@ -14,11 +14,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The result of an entry's last pass, in a file of its directory.
+ * The result of the last {@code image follow} run for one subscription, saved in its cache directory.
  *
- * @param wanted the version that the region's name meant, with its digest and the last decision;
+ * @param wanted identifies the region's latest version by number, digest and newest coordinator decision;
  *     absent if the site gave no answer
- * @param failures how many passes in a row have failed for it, or were refused a removal
+ * @param failures how many consecutive runs for that version have failed, or could not remove an old template
  * @param byTimer false if a user has typed the command
  * @param reportedAt when the head office has last got this result; absent if it has not
  */
@@ -88,8 +88,7 @@ public record LastPassResult(
   }
 
   /**
-   * Saves this result, and sends it if that is due. A failure is only a warning: the next pass
-   * repeats it.
+   * Saves this result, and sends it to the head office if it has changed or was last sent an hour ago. A failure is only a warning, because the next run retries.
    */
   public void saveAndReport(Path directory, SiteRequestRouter sites, UserMessages notes)
       throws InterruptedException {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A version that a platform lacks. It is known before its disks are written, so that a platform can
+ * Describes a VM template that is about to be created. It is available before the disks are downloaded, so that a platform can
  * refuse it early.
  *
  * @param disks the system disk first

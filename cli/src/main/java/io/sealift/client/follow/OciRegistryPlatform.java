@@ -32,8 +32,7 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
 
   private record Manifest(Optional<Blob> config, Optional<Map<String, String>> annotations) {
     /**
-     * Returns the ownership tag. It is bound to the config's digest, because derived images can
-     * inherit annotations.
+     * Returns the annotation that marks this image as created by Sealift. It must name this image's config digest, because derived images can inherit annotations.
      */
     Optional<OwnershipTag> mark() {
       String text = annotations.orElse(Map.of()).getOrDefault(MARK, "");
@@ -51,7 +50,7 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
           programs.row(TagList.class, "skopeo", "list-tags", "docker://" + entry.place());
       return list.tags().orElse(List.of());
     } catch (IOException e) {
-      // The first push creates the repository.
+      // Treat a missing repository as empty: the first push will create it.
       if (String.valueOf(e.getMessage()).matches("(?i).*(name unknown|not known|\\b404\\b).*")) {
         return List.of();
       }
@@ -130,7 +129,7 @@ record OciRegistryPlatform(FollowEntry entry, HostCommandRunner programs)
     }
   }
 
-  /** Gives a file the name under which skopeo looks for it. */
+  /** Renames a file to its SHA-256, as skopeo expects, and returns its OCI blob descriptor. */
   private static Blob blob(Path file, String type) throws IOException {
     String hash = TarFile.sha256(file);
     return new Blob(

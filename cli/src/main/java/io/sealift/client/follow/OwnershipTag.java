@@ -12,9 +12,8 @@ import java.util.regex.Pattern;
  *
  * @param image as the user has named it, without a version
  * @param name the name on the platform
- * @param content changes with the build, the destination and the settings
- * @param seen the last decision about the image when the object was made. A host that has lost its
- *     files still knows this one
+ * @param content a hash of the build, the destination and the settings
+ * @param seen the newest coordinator decision about the image when the template was created; it protects against rollback even if the host loses its state file
  */
 public record OwnershipTag(
     String image, int version, String name, String content, DecisionStamp seen) {
@@ -48,8 +47,7 @@ public record OwnershipTag(
   }
 
   /**
-   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each
-   * pass would add a template that it cannot recognize.
+   * Checks that the tag can be parsed back. With out-of-range numbers from the head office, each {@code image follow} run would add a template that it cannot recognize.
    */
   void requireReadable() throws IOException {
     if (!in(text("object"), "object").equals(Optional.of(this))) {
@@ -59,7 +57,7 @@ public record OwnershipTag(
     }
   }
 
-  /** Whether both describe the same template, whenever they were written. */
+  /** Whether both tags name the same image version, template name and content hash. Ignores {@link #seen}. */
   boolean isSameAs(OwnershipTag other) {
     return source().equals(other.source())
         && name.equals(other.name)

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 record ProxmoxFiles(Path root) {
   static final Path USUAL = Path.of("/etc/pve");
 
-  /** The key of a storage's type among its options. */
+  /** The map key under which {@link #storage} returns the storage's type. */
   static final String TYPE = "type";
 
   private static final String ENDING = ".conf";
@@ -105,8 +105,7 @@ record ProxmoxFiles(Path root) {
   }
 
   /**
-   * Whether the cluster reports another node as offline, or has removed it. Its files stay in both
-   * cases.
+   * Whether the cluster reports another node as offline, or has removed it. The node's VM configuration files remain visible in both cases.
    */
   boolean isOffline(String node) throws IOException {
     Pattern online =
@@ -115,7 +114,7 @@ record ProxmoxFiles(Path root) {
         && read(root.resolve(".members")).filter(text -> !online.matcher(text).find()).isPresent();
   }
 
-  /** Empty if there is no such file. Other nodes may delete one at any time. */
+  /** Reads a file, or returns empty if it is missing: other Proxmox nodes may delete files at any time. */
   private static Optional<String> read(Path file) throws IOException {
     try {
       return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));

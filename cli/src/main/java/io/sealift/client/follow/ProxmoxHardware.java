@@ -40,8 +40,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
       Map.of(DiskBus.SCSI, 31, DiskBus.VIRTIO, 16, DiskBus.SATA, 6, DiskBus.IDE, 4);
 
   /**
-   * Windows before 11 and Server 2022. Proxmox has older types, but they change only the emulated
-   * timers.
+   * Matches the names of Windows versions before 11 and Server 2022. All get the OS type {@code win10}, because Proxmox's older types differ only in the emulated timers.
    */
   private static final Pattern OLDER_WINDOWS =
       Pattern.compile(
@@ -86,8 +85,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
   }
 
   /**
-   * The size of the empty disks that settings such as {@code scsi5=local-lvm:32} add to the entry's
-   * storage.
+   * The size of the empty disks that settings such as {@code scsi5=local-lvm:32} add to the template's storage.
    */
   long addedDiskBytes() {
     Pattern gibs =
@@ -111,7 +109,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
     return entry.bus().orElse(template.isWindows() ? DiskBus.SATA : DiskBus.SCSI);
   }
 
-  /** The options of the image's disks, as {@code scsi0}. */
+  /** Returns the Proxmox device name of each of the image's disks, such as {@code scsi0}. */
   List<String> diskSlots() {
     return IntStream.range(0, template.disks().size())
         .mapToObj(number -> bus().word() + number)
@@ -138,11 +136,11 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
   /** Returns the options for {@code qm create}, without the volumes that Sealift adds later. */
   Map<String, String> machine() {
     Map<String, String> options = new TreeMap<>();
-    // Newer guests, such as RHEL 9, do not boot on the default processor of qm.
+    // Set the CPU type: newer guests, such as RHEL 9, do not boot on the default processor of qm.
     options.putAll(
         Map.of("cpu", "x86-64-v2-AES", "memory", "2048", "ostype", "l26", "serial0", "socket"));
     options.putAll(Map.of("scsihw", "virtio-scsi-single", "ipconfig0", "ip=dhcp"));
-    // Otherwise each clone upgrades its packages at its first boot, over a link that may be
+    // Disable cloud-init's upgrade, or each clone upgrades its packages at its first boot, over a link that may be
     // metered.
     options.put("ciupgrade", "0");
     boolean hasVirtio = bus() == DiskBus.SCSI || bus() == DiskBus.VIRTIO;
@@ -160,7 +158,7 @@ record ProxmoxHardware(FollowEntry entry, NewTemplate template) {
               "4096",
               "cores",
               "2"));
-      // On q35, Proxmox attaches IDE disks to a SATA controller.
+      // Use the machine type "pc" for IDE: on q35, Proxmox attaches IDE disks to a SATA controller.
       options.put("machine", bus() == DiskBus.IDE ? "pc" : "q35");
     }
     options.putAll(entry.settings());

@@ -25,15 +25,14 @@ record ProxmoxPlatform(
     FollowEntry entry, HostCommandRunner programs, ProxmoxFiles files, UserMessages notes)
     implements TemplatePlatform {
   /**
-   * Removing an unfinished VM deletes every volume with its number, on all storages. The next free
-   * number may be that of a deleted VM with kept disks, so templates get a random high one.
+   * The lowest VM id for templates. Ids are random and high to avoid reusing a deleted VM's id: cleanup after a failed import deletes all volumes with the id, even disks that a user kept.
    */
   private static final int FIRST_ID = 900_000_000;
 
   private static final int END_OF_IDS = 1_000_000_000;
 
   /**
-   * The timer ends a pass after this time, so an older unfinished template is no longer being made.
+   * The systemd timeout of one update. An unfinished template older than this is abandoned.
    */
   private static final Duration LONGEST_PASS = Duration.ofHours(6);
 
@@ -51,7 +50,7 @@ record ProxmoxPlatform(
   public List<Template> list() throws IOException, InterruptedException, CommandFailure {
     List<Template> found = new ArrayList<>();
     for (ProxmoxVm vm : visible()) {
-      // Only templates are looked up by their names, so a user's VM may have the same one.
+      // Only a template can conflict by name; an ordinary VM may share the template's name.
       boolean hasName = vm.isTemplate() && vm.option("name").equals(entry.name());
       // Skip other nodes' unfinished VMs: their import may still be running.
       if (!vm.isUnfinished() || isLocal(vm)) {
@@ -67,8 +66,7 @@ record ProxmoxPlatform(
   }
 
   /**
-   * This node's VMs, and the templates of other nodes that concern this entry and are on its
-   * storage.
+   * Returns this node's VMs, plus other nodes' templates on the same shared storage that were created for this {@link FollowEntry} or use its template name.
    */
   private List<ProxmoxVm> visible() throws IOException, InterruptedException {
     String node = files.node();
@@ -121,12 +119,12 @@ record ProxmoxPlatform(
       throws IOException, InterruptedException, CommandFailure {
     ProxmoxHardware hardware = new ProxmoxHardware(entry, template);
     hardware.check();
-    // Another node may be filling the storage with this very template.
+    // Skip the space check if another node is adding the same template to the shared storage.
     boolean isMaking = isMaking(template.mark());
     if (!isMaking && awaitOtherNodes(template.mark())) {
       return Optional.empty();
     }
-    // Disks from --set are allocated with the VM, so then they count as used already.
+    // Once the VM exists, its extra disks from --set are allocated, so do not count them twice.
     long addedBytes = isMaking ? 0 : hardware.addedDiskBytes();
     return Optional.of(
         ProxmoxStorage.of(entry.place(), programs)
@@ -146,8 +144,8 @@ record ProxmoxPlatform(
       String id = Integer.toString(ThreadLocalRandom.current().nextInt(FIRST_ID, END_OF_IDS));
       String uuid = UUID.randomUUID().toString();
       String mark = template.mark().text(ProxmoxVm.object(id, uuid));
-      // The mark comes before the disks, so that a killed import leaves a VM that has it.
-      // The user's settings come with it, so that a wrong one shows before the download.
+      // Create the VM before downloading its disks: the ownership tag lets a later run clean up a
+      // killed import, and invalid user settings fail before the download.
       Map<String, String> options = hardware.machine();
       options.putAll(
           Map.of(
@@ -158,7 +156,7 @@ record ProxmoxPlatform(
               "description",
               mark + "\n" + ProxmoxVm.UNFINISHED));
       var unused = qm("create", id, options);
-      // Of two nodes that start together, at least one sees the other's VM now.
+      // Check for a race: if two nodes created this template at once, at least one sees both VMs.
       if (rivals(template.mark()).isEmpty()) {
         fill(id, hardware, disks);
         unused = qm("set", id, Map.of("description", mark));
@@ -172,7 +170,7 @@ record ProxmoxPlatform(
     }
   }
 
-  /** Whether this node has started the template. Others then give way to it. */
+  /** Whether this node has already created the VM for this template; other nodes then wait. */
   private boolean isMaking(OwnershipTag mark) throws IOException {
     String node = files.node();
     return files.vms().stream()
@@ -208,7 +206,7 @@ record ProxmoxPlatform(
     for (List<ProxmoxVm> rivals = rivals(mark); !rivals.isEmpty(); rivals = rivals(mark)) {
       ProxmoxVm rival = rivals.get(0);
       if (rival.mark().filter(mark::isSameAs).isEmpty()) {
-        // Otherwise the nodes would replace each other's template in each pass.
+        // Refuse differing options, or the nodes would keep replacing each other's template.
         throw CommandFailure.refused(
             "node %s has %s on the shared storage with other options; use the same ones, and change them there first"
                 .formatted(rival.node(), mark.source()));
@@ -253,13 +251,13 @@ record ProxmoxPlatform(
     }
   }
 
-  /** Moves the pool and tags before the name, which alone marks their source after a crash. */
+  /** Moves the pool, the tags and the name from the old templates to {@code wanted}. The name moves last, because a retry after a crash finds the old templates by it. */
   @Override
   public void makeCurrent(Template wanted, List<Template> others)
       throws IOException, InterruptedException {
     ProxmoxVm next = files.vm(wanted.id());
-    // If the template is already current, it was arranged before, and an offline node has only kept
-    // a second template with that name.
+    // Copy the pool and tags only if the template is not current yet. Otherwise they were copied
+    // earlier, and only an old template on a node that was offline remains to be renamed.
     if (!wanted.isCurrent()) {
       arrange(next, others);
     }
@@ -315,7 +313,7 @@ record ProxmoxPlatform(
     List<String> clones =
         files.vms().stream().filter(other -> other.needs(vm)).map(ProxmoxVm::id).toList();
     Set<String> tags = vm.tags();
-    // By default, Proxmox stores tags in lower case.
+    // Ignore the tags from --set, in any case: Proxmox stores tags in lower case by default.
     ProxmoxVm.tagsIn(entry.settings().getOrDefault("tags", ""))
         .forEach(given -> tags.removeIf(given::equalsIgnoreCase));
     if (!clones.isEmpty()) {
@@ -336,7 +334,7 @@ record ProxmoxPlatform(
   public void remove(Template template) throws IOException, InterruptedException {
     ProxmoxVm vm = files.vm(template.id());
     if (isLocal(vm)) {
-      // A killed import leaves a disk that the configuration does not name.
+      // For an incomplete template, also destroy unreferenced disks, which a killed import leaves.
       Map<String, String> force = Map.of("skiplock", "1", "destroy-unreferenced-disks", "1");
       var unused = qm("destroy", vm.id(), template.isComplete() ? Map.of() : force);
     } else {

@@ -21,7 +21,7 @@ record ProxmoxStorage(
   /** The size of an EFI disk, of a cloud-init drive, and of a TPM's state. */
   private static final long SMALL_VOLUME_BYTES = 4 << 20;
 
-  /** Refuses a storage that cannot take a template now. */
+  /** Queries a storage's status. Throws if the storage is inactive or does not accept disk images. */
   static ProxmoxStorage of(String name, HostCommandRunner programs)
       throws IOException, InterruptedException {
     ProxmoxStorage storage =
@@ -45,16 +45,16 @@ record ProxmoxStorage(
     return shared.equals(Optional.of(1));
   }
 
-  /** Whether the disks of a template become base volumes. */
+  /** Whether this storage type converts a template's disks to base volumes for linked clones. */
   boolean hasBases() {
     return type.matches("lvmthin|zfspool|zfs|rbd|dir|nfs|cifs|glusterfs|btrfs");
   }
 
   /**
-   * Returns the room for a template.
+   * Returns the space that a template needs on this storage, together with the free space.
    *
    * @param options of the storage
-   * @param smallVolumes how many the template has beside its disks
+   * @param smallVolumes the number of the template's EFI, TPM and cloud-init volumes
    * @param emptyBytes the size of the empty disks that the user adds
    */
   SpaceCheck room(
@@ -64,7 +64,7 @@ record ProxmoxStorage(
       int smallVolumes,
       long emptyBytes) {
     long disks = isThin(options) ? template.fileBytes() : template.sizeBytes() + emptyBytes;
-    // The snapshot of a base volume with a reservation needs its data a second time.
+    // On thick-provisioned ZFS, count the data twice: the template's snapshot needs space beyond the volume's reservation.
     disks += type.startsWith("zfs") && !isThin(options) ? template.fileBytes() : 0;
     return new SpaceCheck(
         "the storage " + name,

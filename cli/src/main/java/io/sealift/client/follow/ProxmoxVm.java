@@ -37,7 +37,7 @@ record ProxmoxVm(
   private static final Pattern UUID_FIELD = Pattern.compile("(?:^|,)uuid=([^,]+)");
 
   /**
-   * Reads a file: comments hold the description with URL escapes, and each snapshot has a section.
+   * Parses a VM's configuration file: comments hold the description with URL escapes, and each snapshot has a section.
    */
   static ProxmoxVm parse(String node, String id, String text, Instant changedAt) {
     List<String> description = new ArrayList<>();
@@ -69,7 +69,7 @@ record ProxmoxVm(
         .flatMap(uuid -> OwnershipTag.in(description, object(id, uuid.group(1))));
   }
 
-  /** Empty text if the option is not set. */
+  /** Returns the option's value, or an empty string if it is not set. */
   String option(String name) {
     return options.getOrDefault(name, "");
   }
@@ -93,7 +93,7 @@ record ProxmoxVm(
   }
 
   /**
-   * The volume of each disk by its option, as {@code local-lvm:base-100-disk-0}. Without CD and
+   * Maps each disk's device name to its volume, such as {@code local-lvm:base-100-disk-0}. Without CD and
    * cloud-init drives.
    */
   Map<String, String> volumes() {
@@ -110,8 +110,7 @@ record ProxmoxVm(
   }
 
   /**
-   * Whether this is a linked clone that needs a disk of the template. The name of its volume starts
-   * with the base's.
+   * Whether this is a linked clone that needs a disk of the template. A linked clone's volume name starts with the name of the template's volume.
    */
   boolean needs(ProxmoxVm template) {
     return template.volumes().values().stream().anyMatch(base -> text.contains(base + "/"));

@@ -28,10 +28,9 @@ public final class RollbackGuard {
   private Optional<Saved> saved;
 
   /**
-   * The content of the file.
+   * The guard's persistent state: the newest coordinator decision that this host has seen about an image.
    *
-   * @param version that of the last current template; needed while a switch or a failure leaves
-   *     none current
+   * @param version the version of the last current template; used when an interrupted update has left no template current
    */
   record Saved(
       String image,
@@ -40,8 +39,7 @@ public final class RollbackGuard {
       Optional<OverruledRange> dropped) {}
 
   /**
-   * The range of decision stamps that {@code --accept-older} has overruled. They look newer than
-   * the accepted one, so a site could otherwise replay them.
+   * The coordinator decisions that the user has discarded by accepting an older decision with {@code --accept-older}. They are remembered because they look newer, so a site could otherwise replay them.
    */
   record OverruledRange(DecisionStamp after, DecisionStamp upTo) {
     boolean contains(DecisionStamp stamp) {
@@ -50,9 +48,9 @@ public final class RollbackGuard {
   }
 
   /**
-   * Reads the file. A damaged one counts as none.
+   * Loads the guard's state file. A damaged file is treated as missing.
    *
-   * @param acceptsOlder whether the user vouches for the site's present offer
+   * @param acceptsOlder whether to accept the site's latest version even if it looks outdated ({@code --accept-older})
    */
   public RollbackGuard(Path file, FollowEntry entry, boolean acceptsOlder, UserMessages notes) {
     this.file = ClientCodec.file(file, Saved.class);
@@ -63,12 +61,12 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns whether the offered version must become the current template; false if the region is
-   * only behind the host. It saves the decision first, so that a site cannot undo it by breaking
+   * Returns whether the site's latest version must become the current template; false if the region is
+   * only behind the host. Saves the coordinator's newest decision about the image first, so that a site cannot undo it by breaking
    * off the download.
    */
   boolean admit(SiteImage latest, NameHistory history, List<Template> present) throws IOException {
-    // Fail on a file of a newer release. Ignoring it would let a site replay an old decision.
+    // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll this host back.
     var unused = file.readUnlessDamaged();
     DecisionStamp stamp = history.stamp();
     String offer =
@@ -134,8 +132,7 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns the newest stamp in the file or in the templates' ownership tags. The file may be lost,
-   * and nodes may share templates.
+   * Returns the newest coordinator decision that this host knows of. Reads the templates' ownership tags as well as the state file, because the file may be lost, and other nodes may have added templates.
    */
   private Optional<DecisionStamp> newest(List<Template> present) {
     Stream<DecisionStamp> marked =
@@ -146,8 +143,7 @@ public final class RollbackGuard {
   }
 
   /**
-   * Returns the range of seen stamps that are newer than the accepted one. Future stamps of the
-   * accepted journal stay valid.
+   * Returns the coordinator decisions to reject after {@code --accept-older}: those already seen that are newer than {@code accepted}. Future decisions in the same journal as {@code accepted} stay valid.
    */
   private Optional<OverruledRange> overrule(
       Optional<DecisionStamp> newest, DecisionStamp accepted) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  */
 public record SpaceCheck(String place, long neededBytes, long freeBytes, long totalBytes) {
   /**
-   * The default reserve is the total size divided by this, but at most {@link #MAX_USUAL_RESERVE}.
+   * By default, the space that must stay free is the total size divided by this, but at most {@link #MAX_USUAL_RESERVE}.
    */
   private static final int USUAL_PARTS = 10;
 
@@ -31,7 +31,7 @@ public record SpaceCheck(String place, long neededBytes, long freeBytes, long to
   }
 
   /**
-   * Whether the template fits beside the reserve. A place that reports no size always counts as
+   * Whether the template fits and leaves the required minimum of space free. A storage that reports no size always counts as
    * large enough.
    */
   boolean suffices(FollowEntry entry) {

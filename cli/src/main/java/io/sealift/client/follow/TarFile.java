@@ -12,7 +12,7 @@ import java.util.HexFormat;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
-/** The archives that Incus and registries take, and the checksums that name them there. */
+/** Writes the tar archives that Incus and OCI registries import, and computes the SHA-256 hashes that identify them. */
 final class TarFile {
   private TarFile() {}
 
@@ -20,7 +20,7 @@ final class TarFile {
   static void write(Path archive, String name, Path content, long owner) throws IOException {
     try (var tar =
         new TarArchiveOutputStream(new BufferedOutputStream(Files.newOutputStream(archive)))) {
-      // Plain ustar headers limit a file to 8 GiB.
+      // Use POSIX extended headers, because plain ustar headers limit a file to 8 GiB.
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
       TarArchiveEntry entry = new TarArchiveEntry(name);
       entry.setSize(Files.size(content));

@@ -8,16 +8,16 @@ import java.util.Optional;
 
 /**
  * A virtualization platform that stores VM templates, such as Proxmox or Incus. The platform holds
- * all state, so a killed pass needs no recovery log. Not thread-safe.
+ * all state, so an interrupted update needs no recovery log. Not thread-safe.
  */
 public interface TemplatePlatform {
   /**
-   * A template or image on the platform that Sealift has created for this entry. Sealift knows it
+   * A template or image on the platform that Sealift has created for a {@link FollowEntry}. Sealift knows it
    * by its {@link OwnershipTag}.
    *
    * @param id the platform's name for it
    * @param isComplete false if its import has not ended
-   * @param isCurrent whether the entry's name means it
+   * @param isCurrent whether it has the configured template name, from which users create VMs
    */
   record Template(String id, OwnershipTag mark, boolean isComplete, boolean isCurrent) {}
 
@@ -33,15 +33,14 @@ public interface TemplatePlatform {
   }
 
   /**
-   * Validates the entry against the platform without changing anything. An up-to-date pass would
-   * not notice such mistakes.
+   * Validates the {@code image follow} settings against the platform without changing anything. A run that finds the template up to date would not notice invalid settings.
    */
   default void check() throws IOException, InterruptedException, CommandFailure {}
 
   /**
-   * Returns the entry's templates, and changes nothing.
+   * Returns the templates that Sealift has created for this {@link FollowEntry}, and changes nothing.
    *
-   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the entry's name
+   * @throws CommandFailure with {@code REFUSED} if a foreign template uses the configured template name
    */
   List<Template> list() throws IOException, InterruptedException, CommandFailure;
 
@@ -50,7 +49,7 @@ public interface TemplatePlatform {
    * its space.
    *
    * @throws CommandFailure with {@code REFUSED} if the platform cannot run the image, or {@code
-   *     USAGE} if the entry sets an option that Sealift sets itself
+   *     USAGE} if the user sets an option that Sealift sets itself
    */
   default Optional<SpaceCheck> spaceCheck(NewTemplate template)
       throws IOException, InterruptedException, CommandFailure {
@@ -66,14 +65,14 @@ public interface TemplatePlatform {
    * Adds a template, but does not make it current. Every object must carry its ownership tag from
    * the start, in case the process is killed.
    *
-   * @param disks should be called last, so that a mistake shows before the download
+   * @param disks downloads the disks; call it as late as possible, so that invalid settings fail before the download
    * @throws CommandFailure if the platform refuses the template, or {@link DiskFiles#write} fails
    */
   void add(NewTemplate template, DiskFiles disks)
       throws IOException, InterruptedException, CommandFailure;
 
   /**
-   * Makes a complete template the current one: moves the entry's name to it from {@code others},
+   * Makes a complete template the current one: moves the configured template name to it from {@code others},
    * along with the user's tags and permissions.
    */
   void makeCurrent(Template wanted, List<Template> others) throws IOException, InterruptedException;

@@ -11,7 +11,7 @@ import java.util.BitSet;
 final class ExtentOverlapDetector {
   static final int MEBIBYTE = 1 << 20;
 
-  /** Twice the largest disk. */
+  /** The highest accepted file offset: twice the largest supported disk size. */
   private static final long MAX_OFFSET = 64L << 40;
 
   private final BitSet used = new BitSet();

@@ -22,7 +22,7 @@ public enum FileKind {
       at(0, VmdkInspection.SE_SPARSE),
       at(0, "# Disk Descriptor")),
   VHD("vhd", "", "", at(0, "conectix"), at(-512, "conectix")),
-  /** Hyper-V's second format. */
+  /** Hyper-V's successor to the VHD format. */
   VHDX("vhdx", "", "", at(0, "vhdxfile")),
   /** VirtualBox's format. */
   VDI("vdi", "", "", at(64, "\u007f\u0010\u00da\u00be")),

@@ -13,8 +13,7 @@ import java.util.Set;
 import java.util.zip.CRC32;
 
 /**
- * Finds out from partition tables and boot sectors which firmware can boot an image. A finding can
- * make the coordinator refuse an import, so any doubt gives none. The layouts are those of the UEFI
+ * Finds out from partition tables and boot sectors which firmware can boot an image. Reports no result when in doubt, because a result can make the coordinator refuse an import. The layouts are those of the UEFI
  * specification, chapter 5.
  */
 public final class FirmwareDetector {
@@ -37,16 +36,16 @@ public final class FirmwareDetector {
   private static final int GPT_HEADER_BYTES = 92;
   private static final int GPT_ENTRY_BYTES = 128;
 
-  /** The type C12A7328-F81F-11D2-BA4B-00A0C93EC93B, in the order of the bytes on the disk. */
+  /** The GPT type of an EFI system partition, C12A7328-F81F-11D2-BA4B-00A0C93EC93B, in the order of the bytes on the disk. */
   private static final String GPT_ESP = "28732ac11ff8d211ba4b00a0c93ec93b";
 
-  /** The type "basic data", which may hold FAT. */
+  /** The GPT partition type "basic data", which may hold FAT. */
   private static final String GPT_MAYBE_ESP = "a2a0d0ebe5b9334487c068b6b72699c7";
 
-  /** The type "Microsoft reserved", E3C9E316-0B5C-4DB8-817D-F92DF00215AE. */
+  /** The GPT partition type "Microsoft reserved", E3C9E316-0B5C-4DB8-817D-F92DF00215AE. */
   private static final String GPT_MICROSOFT = "16e3c9e35c0bb84d817df92df00215ae";
 
-  /** The type "BIOS boot", 21686148-6449-6E6F-744E-656564454649. */
+  /** The GPT partition type "BIOS boot", 21686148-6449-6E6F-744E-656564454649. */
   private static final String GPT_BIOS_BOOT = "4861682149646f6e744e656564454649";
 
   /** What a disk offers to UEFI firmware. An ESP is an EFI system partition. */
@@ -55,7 +54,7 @@ public final class FirmwareDetector {
     WITHOUT_ESP,
     IN_DOUBT,
     WITH_ESP,
-    /** Has an ESP. Windows writes boot code also to a GPT disk, but cannot boot from it by BIOS. */
+    /** A Windows GPT disk with an EFI system partition. It boots only by UEFI, although Windows also writes BIOS boot code to it. */
     WINDOWS_GPT
   }
 
@@ -112,7 +111,7 @@ public final class FirmwareDetector {
       return PartitionLayout.NONE;
     }
     if (disk.has(ISO_MARK, "CD001")) {
-      // An ISO file has its own boot catalogue.
+      // An ISO image boots from its own boot catalogue, so its partition table proves nothing.
       return PartitionLayout.IN_DOUBT;
     }
     ByteBuffer mbr = read(disk, 0, SECTOR_BYTES);

@@ -10,12 +10,11 @@ public final class ImageRefusedException extends Exception {
   }
 
   /**
-   * Throws if {@code isWrong}. The reason is a format for {@link String#formatted}. Refuses the
-   * image if a check has failed.
+   * Refuses the image if a check has failed. {@code reason} is a format string for {@code values}.
    *
    * @throws ImageRefusedException with the formatted reason, if {@code isWrong} is true
    */
-  @SuppressWarnings("AnnotateFormatMethod") // The annotation's library is no dependency.
+  @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod is not on the class path.
   public static void refuseIf(boolean isWrong, String reason, Object... values)
       throws ImageRefusedException {
     if (isWrong) {

@@ -13,7 +13,7 @@ import java.util.Arrays;
 
 /**
  * Lets an untrusted program read a file or device over NBD, on a private socket. The program can
- * connect once. Zeros fill the last sector. Thread-safe.
+ * connect once. The last sector is padded with zeros. Thread-safe.
  */
 final class NbdInputServer implements AutoCloseable {
   private static final int SECTOR_BYTES = 512;

@@ -208,7 +208,7 @@ final class Qcow2Inspection {
     }
   }
 
-  /** Length up to the last allocated subcluster. A cluster has 32 of them, with one bit each. */
+  /** Returns a cluster's length in bytes up to its last allocated subcluster. {@code allocated} has one bit for each of the 32 subclusters. */
   private long subclusterBytes(int allocated) {
     return clusterBytes() / Integer.SIZE * (Integer.SIZE - Integer.numberOfLeadingZeros(allocated));
   }

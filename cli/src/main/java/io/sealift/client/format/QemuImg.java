@@ -56,7 +56,7 @@ public final class QemuImg {
 
   /** Called while a conversion runs. It ends the conversion by throwing an exception. */
   public interface Watchdog<E extends Exception> {
-    /** Called ten times a second. */
+    /** Called ten times a second while {@code qemu-img} runs; throws to abort it. */
     void check() throws E;
   }
 
@@ -120,7 +120,7 @@ public final class QemuImg {
   }
 
   /**
-   * Describes the image so that {@code qemu-img} detects nothing by itself and opens no other file.
+   * Builds the JSON source options with an explicit format, so that {@code qemu-img} does no format probing and opens no other file.
    */
   private static ObjectNode description(InspectedImage image, ObjectNode file) {
     ObjectNode content = StrictJson.mapper().createObjectNode();
@@ -129,7 +129,7 @@ public final class QemuImg {
     }
     content.put("driver", image.format().driver()).putNull("backing");
     if (image.format() == ImageFormat.VHD) {
-      // Otherwise qemu-img calculates the size from the geometry, which most writers round down.
+      // Use the VHD's stated size. By default, qemu-img derives it from the CHS geometry, which most writers round down.
       content.put("force_size_calc", "current_size");
     }
     if (image.source().offset() == 0) {
@@ -183,7 +183,7 @@ public final class QemuImg {
     }
   }
 
-  /** Keeps the first bytes. Reads the rest, too, so that the program never blocks on its output. */
+  /** Saves the start of qemu-img's stderr in {@code said}. Reads and discards the rest, so that the program never blocks on its output. */
   private static void drain(InputStream errors, ByteArrayOutputStream said) throws IOException {
     while (errors.available() > 0) {
       byte[] next = errors.readNBytes(errors.available());

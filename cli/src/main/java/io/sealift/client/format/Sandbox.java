@@ -27,7 +27,7 @@ final class Sandbox implements AutoCloseable {
   private static final long PROBE_SECONDS = 30;
 
   /**
-   * Options of {@code bwrap}. There are no devices, because root could change their modes even
+   * Options of {@code bwrap}. The sandbox gets no device files, because root could change their modes even
    * without capabilities. The empty pipe of standard input replaces {@code /dev/null}.
    */
   private static final String SANDBOX =
@@ -49,12 +49,12 @@ final class Sandbox implements AutoCloseable {
     this.served = served;
   }
 
-  /** Prepares a run in the sandbox. Ask {@link #sandboxProblem} first. */
+  /** Prepares a run in the sandbox. The caller must first check with {@link #sandboxProblem} that sandboxing works. */
   static Sandbox inSandbox(Path input) throws IOException, InterruptedException {
     Optional<Path> name = nameOf(input);
     if (name.isPresent()) {
       List<String> sandbox = sandbox(name.get());
-      // Without capabilities, root cannot open the files of other users.
+      // Test that the sandbox can open the input: without capabilities, even root may be unable to read another user's file.
       if (failureOf(sandbox, "/bin/sh", "-c", "exec <" + INPUT).isEmpty()) {
         return new Sandbox(sandbox, INPUT, Optional.empty());
       }
@@ -127,7 +127,7 @@ final class Sandbox implements AutoCloseable {
   Process start(List<String> command, Path output, long memoryBytes, long outputBytes)
       throws IOException, InterruptedException {
     List<String> words = new ArrayList<>();
-    // If this process is killed with kill -9, the program ends, too. Old versions lack the option.
+    // Make the child die with this process, even after kill -9. Test first, because old setpriv versions lack --pdeathsig.
     List<String> setpriv = ifInstalled("setpriv", "--pdeathsig", "KILL");
     if (failureOf(setpriv, "/bin/sh", "-c", ":").isEmpty()) {
       words.addAll(setpriv);
@@ -206,7 +206,7 @@ final class Sandbox implements AutoCloseable {
   /** Ends a process and its children. */
   static void kill(Process process) {
     if (process.isAlive()) {
-      // If a sandbox is killed while it starts, its child process would stay and wait for it.
+      // Kill the children too: if bwrap is killed during startup, its child would hang.
       process.descendants().forEach(ProcessHandle::destroyForcibly);
     }
     process.destroyForcibly();

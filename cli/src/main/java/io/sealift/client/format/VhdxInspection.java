@@ -31,7 +31,7 @@ final class VhdxInspection {
   private static final int SECTOR_BYTES = 512;
   private static final int MAX_BLOCK_BYTES = 256 << 20;
 
-  /** The block table has an entry for a bitmap after each 4 GiB of the disk. */
+  /** The disk bytes in one VHDX chunk. In the block table, a sector bitmap entry follows the entries of each chunk. */
   private static final long CHUNK_BYTES = 4L << 30;
 
   private static final int REQUIRED_REGION = 1;
@@ -57,7 +57,7 @@ final class VhdxInspection {
   private final ExtentOverlapDetector used = new ExtentOverlapDetector();
   private final long sizeBytes;
 
-  /** A region or an item of metadata. The offset counts from the start of the file. */
+  /** A byte range of the VHDX file, such as a VHDX region or a metadata item. The offset counts from the start of the file. */
   private record Part(long offset, long length) {}
 
   VhdxInspection(BoundedImageReader file) throws IOException, ImageRefusedException {
@@ -71,7 +71,7 @@ final class VhdxInspection {
         (parameters.getInt(4) & HAS_PARENT) != 0 || items.containsKey(PARENT),
         "it is a differencing disk, which needs its parent; merge them in Hyper-V with"
             + " Convert-VHD FILE WHOLE.vhdx -VHDType Dynamic");
-    // The physical sector size is only a hint for the guest. Hyper-V's default is 4 KiB.
+    // Check only the logical sector size. The physical size (4 KiB by default in Hyper-V) is just a hint for the guest.
     refuseIf(
         item(items, LOGICAL, 4).getInt(0) != SECTOR_BYTES,
         "its logical sectors do not have 512 bytes, so a VM would not find its partitions; copy"
@@ -103,7 +103,7 @@ final class VhdxInspection {
           .orElseThrow(() -> new ImageRefusedException("both of its headers are damaged"));
     }
     int order = Long.compareUnsigned(first.get().getLong(8), second.get().getLong(8));
-    // Disk2vhd writes two equal headers.
+    // Allow equal sequence numbers only if the headers are identical, as Disk2vhd writes them.
     refuseIf(order == 0 && !first.equals(second), "its two headers contradict each other");
     return order > 0 ? first.get() : second.get();
   }

@@ -24,7 +24,7 @@ public enum Compression {
   ZSTD(FileKind.ZSTD, ".zst"),
   BZIP2(FileKind.BZIP2, ".bz2");
 
-  /** Twice what {@code xz -9} needs. The library for zstd has a limit of 128 MiB by itself. */
+  /** The xz decoder's memory limit: twice the need of {@code xz -9} files. The zstd decoder has a built-in limit of 128 MiB. */
   private static final int XZ_MEMORY_KIB = 130 << 10;
 
   private final FileKind kind;
@@ -69,7 +69,7 @@ public enum Compression {
     InputStream buffered = new BufferedInputStream(rationed, 64 << 10);
     InputStream plain =
         switch (this) {
-          // Not Java's own class, because it silently ignores a damaged second stream.
+          // Avoid the JDK's GZIPInputStream, because it silently ignores a damaged second stream.
           case GZIP ->
               GzipCompressorInputStream.builder()
                   .setInputStream(buffered)
@@ -88,7 +88,7 @@ public enum Compression {
   }
 
   /**
-   * Limits the input of one read. The library keeps a gzip header in memory, however long it is.
+   * Limits how many compressed bytes one read may consume, because Commons Compress would buffer a gzip header of any length in memory.
    */
   private static final class ReadLimitInputStream extends ProxyInputStream {
     private static final int MAX_BYTES = 16 << 20;
@@ -109,7 +109,7 @@ public enum Compression {
   }
 
   /**
-   * Returns the last byte in a read of its own. Otherwise the zstd library would not notice a
+   * Holds back the last byte of each read until the next read. Otherwise the zstd library would not notice a
    * truncated frame if the frame before it ended in the same read.
    */
   private static final class LastByteDeferringInputStream extends PushbackInputStream {

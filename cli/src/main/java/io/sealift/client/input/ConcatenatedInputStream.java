@@ -10,7 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Reads parts of files one after the other, and reports how far it is. Used by one thread. */
+/** Reads several file ranges as one stream, and reports the number of bytes read. Used by one thread. */
 final class ConcatenatedInputStream extends InputStream {
   private final Iterator<DiskSource> parts;
   private final LongConsumer progress;

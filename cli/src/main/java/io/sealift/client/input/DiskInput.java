@@ -20,7 +20,7 @@ public sealed interface DiskInput {
     }
   }
 
-  /** The export of an NBD server. Its name, such as {@code vda}, is no name for an image. */
+  /** The export of an NBD server. It has no file name, because an export name such as {@code vda} is a poor default for an image's name. */
   record FromNbd(NbdAddress address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
@@ -28,7 +28,7 @@ public sealed interface DiskInput {
     }
   }
 
-  /** A file to download. {@link InspectedFiles} takes only the downloaded file. */
+  /** A file at an HTTP or HTTPS URL. It must be downloaded before {@link InspectedFiles} can open it. */
   record FromUrl(DownloadUrl address) implements DiskInput {
     @Override
     public Optional<String> fileName() {
@@ -43,7 +43,7 @@ public sealed interface DiskInput {
   Optional<String> fileName();
 
   /**
-   * Reads an argument. Picocli does not call this, because its messages would repeat a URL's
+   * Parses a command-line argument as a path, URL or NBD address. This is not a picocli converter, because picocli's error messages would repeat a URL's
    * secrets.
    *
    * @param label names the argument in a message

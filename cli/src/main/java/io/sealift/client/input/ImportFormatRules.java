@@ -27,8 +27,7 @@ public record ImportFormatRules(Optional<ImageFormat> format, boolean allowsTrun
   private static final String AS_RAW = "--format raw if its bytes are the disk";
 
   /**
-   * {@code --format} is usually meant for the system disk. So it does not count for a data disk
-   * whose name and content agree.
+   * Returns the rules for a data disk. They ignore {@code --format}, which is usually meant for the system disk, if the file is an OVA or its extension matches its content.
    */
   ImportFormatRules ofDataDisk(String shown, Optional<FileKind> kind) {
     Optional<ImageFormat> named = ImageFormat.ofFileName(Compression.unpackedName(shown));

@@ -45,7 +45,7 @@ public final class ImportWorkspace implements AutoCloseable {
   /**
    * Prepares a workspace, which creates its files on demand.
    *
-   * @param maxUnpackedBytes the limit for all compressed files together, with their zeros
+   * @param maxUnpackedBytes the limit for the total decompressed size of all files, including zeros
    * @param notes takes lines for people
    */
   public ImportWorkspace(
@@ -98,7 +98,7 @@ public final class ImportWorkspace implements AutoCloseable {
   }
 
   @SuppressWarnings(
-      "checkstyle:IllegalCatch") // The libraries throw unchecked exceptions for some damage.
+      "checkstyle:IllegalCatch") // Decompressors throw unchecked exceptions on corrupt input.
   private static <T> T decoded(Compression compression, IOSupplier<T> step)
       throws IOException, ImageRefusedException {
     try {
@@ -124,7 +124,7 @@ public final class ImportWorkspace implements AutoCloseable {
     return bytes;
   }
 
-  /** Writes all pieces to a temporary file. */
+  /** Writes all of the reader's bytes to a sparse temporary file. */
   DiskSource saved(ChunkReader pieces) throws IOException, ImageRefusedException {
     Path path = newFile();
     byte[] piece = new byte[PIECE_BYTES];
@@ -181,7 +181,7 @@ public final class ImportWorkspace implements AutoCloseable {
     return resized(raw, sizeBytes);
   }
 
-  /** Returns how far qemu-img is. It sets the file's size first, and then writes in order. */
+  /** Estimates qemu-img's progress as the end of the last data in its sparse output, which it writes sequentially. The search starts at the offset {@code known}. */
   private static long endOfData(Path raw, long known, long sizeBytes) throws IOException {
     if (Files.size(raw) < sizeBytes) {
       return known;

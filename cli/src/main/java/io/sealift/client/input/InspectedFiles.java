@@ -45,9 +45,9 @@ public final class InspectedFiles implements AutoCloseable {
   }
 
   /**
-   * Inspects, unpacks, converts and opens the files. The result closes the workspace.
+   * Inspects, unpacks, converts and opens the files. Closing the result also closes the workspace.
    *
-   * @param piped is read for {@link PipedDisk#ARGUMENT}; without it, that is a file's name
+   * @param piped standard input, which is read for the argument {@code -}; if empty, {@code -} is an ordinary file name
    * @throws CommandFailure if a file is refused, or cannot be converted
    */
   public static InspectedFiles open(
@@ -77,12 +77,12 @@ public final class InspectedFiles implements AutoCloseable {
     return List.copyOf(disks);
   }
 
-  /** Where the bytes of {@link #disks} are, until this is closed. NBD exports have no entry. */
+  /** Returns the local files that hold the raw disks, valid until this object is closed. Disks read over NBD are omitted. */
   public List<RawDisk> files() {
     return List.copyOf(raw);
   }
 
-  /** Reads how the disks can boot, and adds the statements of the first file if it is an OVA. */
+  /** Detects whether the disks boot by BIOS or UEFI. If the first input is an OVA, adds the firmware and operating system that it declares. */
   public BootFindings findings() throws IOException {
     return new BootFindings(
         FirmwareDetector.onlyFirmware(disks),
@@ -111,7 +111,7 @@ public final class InspectedFiles implements AutoCloseable {
     String shown = piped.isPresent() ? PipedDisk.SHOWN : file.toString();
     try {
       if (piped.isPresent()) {
-        // Standard input may be redirected from a disk file that a VM is writing.
+        // Check for QEMU's lock here too: standard input may be redirected from a disk file that a VM is writing.
         if (Files.isReadable(STANDARD_INPUT)) {
           QemuImageLock.requireUnwritten(STANDARD_INPUT, STANDARD_INPUT);
         }

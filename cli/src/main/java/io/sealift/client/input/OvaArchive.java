@@ -30,8 +30,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * An OVA: a tar archive with the description of a machine, its disks, and usually a manifest. It
- * gives all disks of the description, or none.
+ * An OVA: a tar archive with the description of a machine, its disks, and usually a manifest. The import fails unless every described disk can be read.
  */
 final class OvaArchive {
   private static final int MAX_TEXT_BYTES = 8 << 20;
@@ -44,7 +43,7 @@ final class OvaArchive {
   /** The disks in order, each with the names of its chunks or of its one file. */
   private final Map<VirtualDisk, List<String>> disks = new LinkedHashMap<>();
 
-  /** Reads the description, and checks the files against it and the manifest. Parses no disk. */
+  /** Reads the OVF descriptor, and checks the archive's files against the descriptor and the checksum manifest. Parses no disk. */
   OvaArchive(DiskSource archive, ImportWorkspace workspace)
       throws IOException, ImageRefusedException {
     this.workspace = workspace;
@@ -90,13 +89,13 @@ final class OvaArchive {
     return inside;
   }
 
-  /** Returns what the description states about the machine. */
+  /** Returns the firmware and operating system that the OVF descriptor declares. */
   BootFindings findings() {
     return new BootFindings(
         Optional.empty(), Optional.empty(), description.firmware(), description.isWindows());
   }
 
-  /** Converts all disks, and names them to the user. Also names the files that are left out. */
+  /** Converts all disks to raw format and lists them for the user. Warns about archive members that are not imported. */
   List<RawDisk> disks(ImportFormatRules rules)
       throws IOException, InterruptedException, ImageRefusedException {
     List<RawDisk> raw = new ArrayList<>();
@@ -141,7 +140,7 @@ final class OvaArchive {
     return new ImageRefusedException("disk %s: %s".formatted(disk.name(), problem.getMessage()));
   }
 
-  /** Reads the only file with this ending. The tar of macOS adds a file "._NAME" for each one. */
+  /** Reads the archive's only file with this extension, ignoring the "._NAME" metadata files that macOS tar adds. */
   private Optional<byte[]> text(String ending) throws IOException, ImageRefusedException {
     List<String> names =
         files.keySet().stream()
@@ -162,7 +161,7 @@ final class OvaArchive {
   }
 
   private List<String> members(FileReference file) throws ImageRefusedException {
-    // A reference is a URL, but not all programs encode it.
+    // Try the href literally and then URL-decoded, because not all OVF writers percent-encode it.
     String href = file.href().replaceFirst("^\\./", "");
     List<String> names = stored(href).isEmpty() ? stored(decoded(href)) : stored(href);
     refuseIf(
@@ -172,8 +171,7 @@ final class OvaArchive {
         file.sizeBytes().isEmpty() && file.isChunked(),
         "the OVF file states no size, so a chunk may be missing");
     long size = ConcatenatedInputStream.sizeBytes(sources(names));
-    // govc and Packer state wrong sizes, so a manifest overrules the size. But not for chunks: a
-    // manifest cannot show that one is missing.
+    // Ignore a wrong declared size if the OVA has checksums, because govc and Packer write wrong sizes. A chunked file must still match, because checksums cannot reveal a missing chunk.
     refuseIf(
         file.sizeBytes().orElse(size) != size && (file.isChunked() || !hasManifest),
         "the archive has %d bytes of it, but the OVF file states %d; get the file again, or unpack"

@@ -111,7 +111,7 @@ final class OvfDescription {
     return List.copyOf(disks.values());
   }
 
-  /** Whether another disk is the first one at this disk's controller. */
+  /** Whether a different disk occupies address 0 of this disk's controller, so that this disk may not be the boot disk. */
   boolean isAttachedLater(VirtualDisk disk) {
     List<Map<String, String>> drives =
         items().stream().filter(item -> diskOf(item).isPresent()).toList();
@@ -129,7 +129,7 @@ final class OvfDescription {
         .isPresent();
   }
 
-  /** The devices of the machine, each with the texts of its elements. */
+  /** Returns the VM's hardware items, each as a map from child element name to text. */
   private List<Map<String, String>> items() {
     List<Map<String, String>> items = new ArrayList<>();
     for (XmlElement element : elements) {

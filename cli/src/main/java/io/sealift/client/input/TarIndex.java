@@ -22,7 +22,7 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 /**
  * Finds the files of a tar archive without unpacking it. It refuses the features that tar
  * implementations interpret differently: links, sparse files, folders with content, repeated names
- * and stacked headers. So a check of the unpacked files holds for the import, too.
+ * and stacked headers. So the import sees the same files as a user who unpacks the archive to inspect it.
  */
 final class TarIndex {
   private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
@@ -47,8 +47,7 @@ final class TarIndex {
     for (int count = 0; position < archive.sizeBytes(); count++) {
       byte[] head = bytes(archive, position, MAX_HEADER_BYTES);
       if (head[0] == 0) {
-        // Checks the following bytes, because zeros in place of one header would end the archive
-        // early and hide the manifest.
+        // Accept the end marker only if zeros follow: a single zeroed header could otherwise hide later files, such as the OVA's checksums.
         byte[] end = bytes(archive, position, CHECKED_END_BYTES);
         refuseIf(!Arrays.equals(end, new byte[end.length]), DAMAGED);
         break;
@@ -75,7 +74,7 @@ final class TarIndex {
   }
 
   @SuppressWarnings(
-      "checkstyle:IllegalCatch") // The library throws unchecked exceptions for some damage.
+      "checkstyle:IllegalCatch") // The tar library throws unchecked exceptions on corrupt input.
   private static Header header(byte[] head) throws ImageRefusedException {
     try (TarArchiveInputStream tar =
         new TarArchiveInputStream(new ByteArrayInputStream(head), UTF_8.name())) {

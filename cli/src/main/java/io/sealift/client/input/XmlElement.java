@@ -61,7 +61,7 @@ record XmlElement(String parent, String name, Map<String, String> attributes, St
       }
       Map<String, String> attributes = new HashMap<>();
       for (int i = 0; i < given.getLength(); i++) {
-        // A vendor's attribute must not replace the one of the element's own namespace.
+        // If two attributes share a local name, prefer the element's own namespace to a vendor's.
         if (given.getURI(i).equals(uri) || !attributes.containsKey(given.getLocalName(i))) {
           attributes.put(given.getLocalName(i), given.getValue(i));
         }

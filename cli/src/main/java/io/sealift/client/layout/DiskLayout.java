@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 public sealed interface DiskLayout permits DiskLayout.Raw, Qcow2Layout {
   long sizeBytes();
 
-  /** Returns the position in the file of a byte in a block with data. Blocks stay in one piece. */
+  /** Converts a disk offset, which must be in a block that has data, to a file offset. Each block is contiguous in the file. */
   long filePosition(long diskPosition);
 
-  /** The position after the last byte that belongs to the head or the disk. Only zeros follow. */
+  /** Returns the file offset at which metadata and disk data end, and the trailing zero padding starts. */
   long paddingStart();
 
-  /** Passes the head to a sink, in ascending order. */
+  /** Writes the format's metadata, which precedes the disk data, to the sink in ascending offset order. */
   <E extends Exception> void writeHead(Sink<E> sink) throws E;
 
-  /** Takes all remaining bytes of a buffer. Must not keep the buffer. */
+  /** Writes bytes at a given offset. It must consume the whole buffer, and must not keep the buffer. */
   @FunctionalInterface
   interface Sink<E extends Exception> {
     void write(ByteBuffer bytes, long position) throws E;

@@ -62,7 +62,7 @@ public final class Qcow2Layout implements DiskLayout {
     }
     refcountTable = L1_TABLE + count(l1Entries(), ENTRIES);
     int others = refcountTable + tables.size() + clustersBefore[tables.size()];
-    // Refcount blocks also count themselves and their table.
+    // Add refcount blocks until they cover all clusters, including themselves and the refcount table.
     int blocks = count(others, REFCOUNTS);
     while (blocks * REFCOUNTS < others + blocks + count(blocks, ENTRIES)) {
       blocks++;
@@ -77,7 +77,7 @@ public final class Qcow2Layout implements DiskLayout {
     SortedMap<Integer, BitSet> used = new TreeMap<>();
     for (BlockSet blocks : dataBlocks) {
       for (int block : blocks.numbers()) {
-        // The size of blocks is a power of two, so no block is in two tables.
+        // A block never spans two L2 tables, because the block size is a power of two.
         int cluster = cluster(blocks.geometry().blockOffset(blocks.segment(), block));
         int entry = cluster % ENTRIES;
         used.computeIfAbsent(cluster / ENTRIES, index -> new BitSet(ENTRIES))
@@ -111,10 +111,9 @@ public final class Qcow2Layout implements DiskLayout {
   }
 
   /**
-   * Returns the position on the disk of a byte of the file. The rest of its cluster follows it
-   * there. From {@link #paddingStart} on, the result is beyond the end of the disk.
+   * Converts a qcow2 file offset to a virtual disk offset. The mapping is contiguous to the end of the cluster. From {@link #paddingStart} on, the result is beyond the end of the disk.
    *
-   * @throws IndexOutOfBoundsException if the byte is in the head or outside the file
+   * @throws IndexOutOfBoundsException if the offset is in the metadata or outside the file
    */
   long diskPosition(long filePosition) {
     int number = Objects.checkIndex(cluster(filePosition) - data, end - data);
@@ -124,7 +123,7 @@ public final class Qcow2Layout implements DiskLayout {
     return position(tableIndexes[table] * ENTRIES + entry) + filePosition % CLUSTER_BYTES;
   }
 
-  /** Returns the set bit that has this many set bits before it. */
+  /** Returns the index of the n-th set bit, where n is {@code before}, counted from 0. */
   private static int setBit(BitSet bits, int before) {
     int left = before;
     int start = bits.nextSetBit(0);
@@ -143,9 +142,9 @@ public final class Qcow2Layout implements DiskLayout {
   }
 
   /**
-   * Computes the cluster of the file with this number.
+   * Generates the content of the metadata cluster with this number.
    *
-   * @throws IndexOutOfBoundsException if it is not in the head
+   * @throws IndexOutOfBoundsException if it is not a metadata cluster
    */
   private ByteBuffer headCluster(int cluster) {
     Objects.checkIndex(cluster, data);

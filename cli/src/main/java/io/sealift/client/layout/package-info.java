@@ -1,5 +1,5 @@
 /**
- * Computes the layout of exported files. Reads and writes nothing. Foreign files belong in {@code
+ * Computes the layout of exported files. Reads and writes nothing. Image files from other programs are parsed in {@code
  * client.format}.
  */
 @NullMarked

@@ -18,7 +18,7 @@ public record NbdAddress(String export, Path socket) {
     return text.matches("(?is)nbds?(\\+\\w+)?://.*");
   }
 
-  /** Whether a text is in the supported form, which has no place for a secret. */
+  /** Whether the text is an {@code nbd+unix} URL in the supported form. Such a URL has no credentials, so it is safe to print. */
   public static boolean isSupportedUrl(String text) {
     return FORM.matcher(text).matches();
   }

@@ -89,7 +89,7 @@ public final class NbdClient {
     NbdWire.require(sizeBytes >= 0, MALFORMED);
   }
 
-  /** Returns whether the server accepts the option. */
+  /** Sends an NBD handshake option, processes the replies, and returns whether the server accepted the option. */
   private boolean ask(int option, byte[] data) throws IOException {
     ByteBuffer request = ByteBuffer.allocate(16 + data.length).putLong(NbdProtocol.OPTION_MAGIC);
     wire.send(request.putInt(option).putInt(data.length).put(data));
@@ -195,7 +195,7 @@ public final class NbdClient {
     }
   }
 
-  /** Sends a request, and receives its reply. Of a simple reply, it receives only the header. */
+  /** Sends a request, and receives its reply. For an NBD simple reply, it reads only the header, and the caller reads the data. */
   private void exchange(short command, long position, long length, ChunkHandler chunks)
       throws IOException {
     new NbdRequest((short) 0, command, ++cookie, position, length).send(wire);

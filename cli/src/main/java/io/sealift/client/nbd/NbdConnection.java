@@ -16,13 +16,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One client of the server. One thread receives its requests, and workers answer them in any order.
- * Each worker needs a buffer. If other clients hold all shared ones, a single worker continues with
+ * Each worker needs a buffer. If other clients hold all buffers of the shared pool, a single worker continues with
  * a small buffer of this connection. So no client waits for another one. Any thread may close it.
  */
 final class NbdConnection {
   private static final Logger LOGGER = LoggerFactory.getLogger(NbdConnection.class);
 
-  /** QEMU sends this number of requests at once. */
+  /** The most worker threads per connection, matching QEMU's number of concurrent requests. */
   private static final int MAX_WORKERS = 16;
 
   private static final int MAX_WAITING_REQUESTS = 128;
@@ -143,7 +143,7 @@ final class NbdConnection {
     }
   }
 
-  /** From now on, {@link #close} interrupts the calling thread. */
+  /** Registers the calling thread, so that {@link #close} interrupts it. */
   private synchronized void enter() throws ClosedChannelException {
     if (closed) {
       throw new ClosedChannelException();

@@ -28,7 +28,7 @@ public interface NbdExports {
   /**
    * A disk that never changes. Its holes are zeros.
    *
-   * @param release the server runs it once, after the last read has ended
+   * @param release a cleanup callback that the server runs once, after the last read has ended
    */
   record Export(FileDisk.SparseFile disk, Runnable release) implements AutoCloseable {
     @Override

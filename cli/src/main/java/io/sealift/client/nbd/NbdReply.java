@@ -42,7 +42,7 @@ final class NbdReply {
   }
 
   /** Sends the whole reply. After an exception, the connection is unusable. */
-  @SuppressWarnings("checkstyle:IllegalCatch") // Send EIO: after a disconnect, QEMU would retry.
+  @SuppressWarnings("checkstyle:IllegalCatch") // Report bugs as EIO; QEMU retries a disconnect.
   void send() throws IOException {
     try {
       answer();
@@ -130,8 +130,7 @@ final class NbdReply {
   }
 
   /**
-   * A simple reply cannot report an error after its header. The protocol then demands that the
-   * connection is closed.
+   * Sends the data as an NBD simple reply. If a read fails after the header was sent, closes the connection, because the protocol has no other way to report the error.
    */
   private void sendSimply() throws IOException, FailureException {
     long position = request.position();

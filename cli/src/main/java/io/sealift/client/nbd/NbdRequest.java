@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 /**
  * A request after the handshake. Its fields are not checked yet.
  *
- * @param cookie the reply repeats it
+ * @param cookie the client's request id, which the reply echoes
  * @param length in bytes, from 0 to 2^32 - 1
  */
 record NbdRequest(short flags, short type, long cookie, long position, long length) {

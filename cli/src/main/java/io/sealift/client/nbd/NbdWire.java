@@ -8,18 +8,18 @@ import java.nio.channels.ByteChannel;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Whole messages on a blocking channel. One thread may receive while another one sends. */
+/** Sends and receives complete NBD messages on a blocking channel. One thread may receive while another one sends. */
 record NbdWire(ByteChannel channel) {
   private static final int MAX_MESSAGE_CHARACTERS = 300;
 
-  /** Returns exactly this number of bytes. The caller limits it. */
+  /** Reads exactly {@code bytes} bytes into a new buffer. The caller must bound that size. */
   ByteBuffer receive(int bytes) throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(bytes);
     fill(buffer);
     return buffer.flip();
   }
 
-  /** Receives the data of an option or of its reply. The peer has chosen its length. */
+  /** Reads the payload of a handshake option or its reply. Rejects an excessive length, because the length comes from the untrusted peer. */
   ByteBuffer receiveOption(int bytes) throws IOException {
     require(bytes >= 0 && bytes <= NbdProtocol.MAX_OPTION_BYTES, "a message is too long");
     return receive(bytes);
@@ -47,7 +47,7 @@ record NbdWire(ByteChannel channel) {
     }
   }
 
-  /** Returns a buffer with the length and the bytes of a text, and room for more bytes. */
+  /** Returns a buffer that holds a length-prefixed UTF-8 string, and has room for {@code moreBytes} after it. */
   static ByteBuffer counted(String text, int moreBytes) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(Integer.BYTES + bytes.length + moreBytes)

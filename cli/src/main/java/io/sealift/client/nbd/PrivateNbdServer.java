@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Serves one disk to one connection of a child process, under any name. The socket is deleted when
- * the client has connected, so a later crash leaves nothing. Thread-safe.
+ * Serves one disk to one connection of a child process, regardless of the NBD export name that it requests. The socket is deleted when
+ * the client has connected, so a later crash leaves no file behind. Thread-safe.
  */
 public final class PrivateNbdServer implements AutoCloseable {
   /**

@@ -24,8 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the blocks of one disk from the agent that the current offer names. It changes to another
- * agent or snapshot when needed. Safe for use by many threads.
+ * Fetches the blocks of one disk from the agent that currently serves its image. Fails over to another agent or snapshot when needed. Safe for use by many threads.
  */
 final class AgentBlockSource implements BlockSource, AutoCloseable {
   /**
@@ -36,7 +35,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
 
   /**
    * How long cached blocks are served without contacting an agent. Agents check Vault once a
-   * minute, so a revoked token stops reads within two.
+   * minute, so reads stop within two minutes after the region's Vault token is revoked.
    */
   private static final long CACHE_TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(45);
 
@@ -59,7 +58,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
     this.cache = cache;
   }
 
-  /** Returns the digest that each block is checked against. Waits and fails like a read. */
+  /** Returns the digest that each block is checked against. Waits during an outage, and throws if access is refused. */
   DiskDigest digest() throws FailureException, InterruptedException {
     for (int tries = 1; ; tries++) {
       awaitPermission();
@@ -71,7 +70,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
     }
   }
 
-  /** Returns the disk, after {@link #digest} has read its list of segments. */
+  /** Returns the random-access disk. {@link #digest} must have been called first, because it loads the disk's segment list. */
   synchronized RemoteDisk disk() {
     if (disk.isEmpty()) {
       DiskHashes list = hashes.orElseThrow();
@@ -133,7 +132,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
       image.agentAnswers();
     } catch (CorruptDataException e) {
       image.offers().reject(way.disk().snapshotId(), e);
-      // The next try reads another copy.
+      // Close this session, so that the retry reads another copy of the corrupt snapshot.
       leave(way);
 
       throw new IOException(e.getMessage(), e);
@@ -185,7 +184,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   @Override
   public void recover(IOException problem, int tries)
       throws FailureException, InterruptedException {
-    // Fetch a new offer: access may have been revoked, or a repair may have replaced the snapshot.
+    // Request read permission again: access may have been revoked, or a repair may have replaced the snapshot.
     image.invalidate();
     awaitPermission();
     if (problem instanceof TransferRefusedException && tries > 1) {

@@ -19,7 +19,7 @@ final class BlockCache {
   private final long maxBytes;
   private final Map<Key, Entry> entries = new HashMap<>();
 
-  // The least recently used is first.
+  // The entries that hold data, least recently used first.
   private final Set<Entry> filled = new LinkedHashSet<>();
   private long bytes;
   private long aheadBytes;
@@ -37,7 +37,7 @@ final class BlockCache {
       this.key = key;
     }
 
-    /** Completes when the request has ended, with the problem of this block if it had one. */
+    /** Returns a future that completes when this block's fetch ends, with the error if the fetch failed. */
     CompletableFuture<Optional<IOException>> ended() {
       return ended;
     }
@@ -69,7 +69,7 @@ final class BlockCache {
    * Adds a placeholder for a block that is being fetched. The caller must {@link #fill} it or
    * {@link #giveUp}.
    *
-   * @param ahead its size if it is requested far ahead of its reader, and otherwise 0
+   * @param ahead the block's size in bytes if it is fetched as read-ahead, and otherwise 0
    */
   synchronized Entry expect(Object disk, int block, int ahead) {
     Entry entry = new Entry(new Key(disk, block));
@@ -87,7 +87,7 @@ final class BlockCache {
     return aheadBytes < maxBytes / 4;
   }
 
-  /** Notes a read. Returns true for the first read of the block. */
+  /** Marks a block as most recently used. Returns true for the first read of the block. */
   synchronized boolean use(Entry entry) {
     if (filled.remove(entry)) {
       filled.add(entry);
@@ -123,7 +123,7 @@ final class BlockCache {
     return free.length == size ? free : new byte[size];
   }
 
-  /** Removes a block that has not arrived, and wakes its readers. */
+  /** Removes the placeholder of a block that could not be fetched, and wakes the threads that wait for it. */
   synchronized void giveUp(Entry entry, Optional<IOException> problem) {
     var unused = remove(entry);
     entry.ended.complete(problem);

@@ -18,7 +18,7 @@ interface BlockSource {
   void fetch(BlockSet blocks, SegmentWriter writer) throws IOException, InterruptedException;
 
   /**
-   * Waits until another try makes sense, or throws if it never will.
+   * Backs off after a failed fetch, or throws if the failure is permanent.
    *
    * @param tries how often this reader has failed in a row, from 1
    * @throws FailureException with {@code TICKET_REFUSED} if access was revoked, or {@code

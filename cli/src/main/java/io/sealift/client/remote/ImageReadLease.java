@@ -64,7 +64,7 @@ final class ImageReadLease {
     return offers;
   }
 
-  /** Returns a recent offer. Waits during an outage without a limit, and throws a refusal. */
+  /** Returns the agent's address and the tickets for reading the image, renewing them if the lease has expired. Waits indefinitely during an outage, and throws if access is refused. */
   DownloadJson await() throws FailureException, InterruptedException {
     asking.lockInterruptibly();
     try {
@@ -107,14 +107,13 @@ final class ImageReadLease {
   }
 
   /**
-   * Invalidates the cached offer after an agent has failed or refused, so that the next read
-   * fetches a new one.
+   * Expires the lease after an agent has failed or refused a read, so that the next read requests permission again.
    */
   void invalidate() {
     validUntilNanos = System.nanoTime();
   }
 
-  /** Ends the waiting reads. */
+  /** Closes the lease, which aborts reads that are waiting for an outage to end. */
   void close() {
     closed = true;
   }

@@ -39,7 +39,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
   /** The maximum number of read-ahead requests for a sequential reader. */
   private static final int REQUESTS_AHEAD = 3;
 
-  /** If a block arrives this quickly, fetching its neighbours costs more than it saves. */
+  /** The latency below which the agent counts as nearby. Random reads then fetch single blocks, because batching costs more than it saves. */
   private static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final SnapshotGeometry geometry;
@@ -173,7 +173,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     }
   }
 
-  /** Counts the blocks right before this one that were read lately, up to a limit. */
+  /** Detects sequential reading: counts the consecutive data blocks before {@code block} that were recently read, up to {@code most}. */
   private int readBefore(int block, int most) {
     int count = 0;
     for (int before = data.previousSetBit(block - 1);
@@ -184,7 +184,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     return count;
   }
 
-  /** Requests a missing block, and those that are missing among the next ones of its segment. */
+  /** Starts one request for the uncached blocks among {@code count} blocks from {@code first}, within one segment. Returns the first block's cache entry. */
   private BlockCache.Entry request(int first, int count, int aheadBytes) {
     int segment = (int) ((long) first * blockBytes / geometry.segmentSizeBytes());
     int start = (int) geometry.firstBlock(segment);

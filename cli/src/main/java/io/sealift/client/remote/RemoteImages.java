@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
 /**
- * The images of one region that an access key may read, also while their copies run. Readers of an
+ * The images of one region that an access key may read, including images that are still being copied. Readers of an
  * image share its sessions and cached blocks. Safe for use by many threads.
  *
  * <p>Methods wait for an answer without a limit. They fail with {@code SOURCE_GONE} for an unknown
@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 public final class RemoteImages implements AutoCloseable {
   private static final long CACHE_BYTES = 128 << 20;
 
-  /** An image without readers stays open for up to twice this time. */
+  /** The interval of the sweep that closes unused images. An image is closed one to two intervals after its last reader leaves. */
   private static final Duration IDLE = Duration.ofMinutes(1);
 
   /**
@@ -112,7 +112,7 @@ public final class RemoteImages implements AutoCloseable {
   }
 
   /**
-   * Describes the site's images, the newest first. Shared ones follow.
+   * Lists the region's readable images: the account's own, newest first, and then those shared by other accounts.
    *
    * @throws FailureException with {@code TICKET_REFUSED} if access is denied, or {@code CANCELLED}
    *     on an interrupt
@@ -170,7 +170,7 @@ public final class RemoteImages implements AutoCloseable {
             .orElseThrow(this::unknown);
     int disks = description.disks().size();
     if (disks == 0) {
-      // A failed copy has no disks, but its source may be readable.
+      // A failed copy lists no disks, but may be readable from its source. Request a download to learn the number of disks.
       disks =
           ask(site -> site.offer(id), () -> ImageReadLease.askOffice(sites, description))
               .orElseThrow(this::unknown)
@@ -211,7 +211,7 @@ public final class RemoteImages implements AutoCloseable {
     }
   }
 
-  // Hides the coordinator's reason, because it may name images that this server does not offer.
+  // Returns a generic "no such image" error, because the coordinator's message may name images that this server does not offer.
   private FailureException unknown() {
     return new FailureException(
         FailureCode.SOURCE_GONE, "this server has no such image in region " + region);

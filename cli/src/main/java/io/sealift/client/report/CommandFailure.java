@@ -19,7 +19,7 @@ public final class CommandFailure extends Exception implements FailureWithRemedy
     this.exitCode = exitCode;
   }
 
-  /** The command line is wrong. */
+  /** Creates a failure for invalid command-line arguments. */
   public static CommandFailure usage(String message) {
     return new CommandFailure(ExitCode.USAGE, message);
   }
@@ -28,7 +28,7 @@ public final class CommandFailure extends Exception implements FailureWithRemedy
     return new CommandFailure(ExitCode.USAGE, message, cause);
   }
 
-  /** The input or the state of an object does not allow the command. */
+  /** Creates a failure for a command that is rejected because of its input or an object's state. */
   public static CommandFailure refused(String message) {
     return new CommandFailure(ExitCode.REFUSED, message);
   }
@@ -37,7 +37,7 @@ public final class CommandFailure extends Exception implements FailureWithRemedy
     return new CommandFailure(ExitCode.REFUSED, message, cause);
   }
 
-  /** A named object does not exist. */
+  /** Creates a failure for an object that the user has named but that does not exist. */
   public static CommandFailure notFound(String message) {
     return new CommandFailure(ExitCode.NOT_FOUND, message);
   }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * remedy, so it is separate from the reason.
  */
 public interface FailureWithRemedy {
-  /** The message without the remedy. */
+  /** Returns the error message without the suggested command. */
   String reason();
 
   Optional<Remedy> remedy();
 
-  /** An {@link IOException} that carries a remedy. */
+  /** An {@link IOException} that can suggest a command with which the user fixes the problem. */
   class IoFailure extends IOException implements FailureWithRemedy {
     private final String text;
     private final transient Optional<Remedy> remedy;

@@ -17,15 +17,15 @@ public interface ProgressDisplay extends AutoCloseable {
   /**
    * Reports the progress of a task.
    *
-   * @param state as the API has it, as {@code CREATING}
+   * @param state the task's state as the API names it, such as {@code CREATING}
    * @param bytesTotal 0 if not known yet
    */
   void report(String work, String state, long bytesDone, long bytesTotal);
 
-  /** Takes a task off the screen, until its next report. A log keeps its lines. */
+  /** Removes a task's progress line from the terminal until its next report. Has no effect on output to a log. */
   default void remove(String work) {}
 
-  /** Prints other lines between two reports. */
+  /** Runs {@code printing}, which prints other messages, without garbling the progress display. */
   default void note(Runnable printing) {
     printing.run();
   }

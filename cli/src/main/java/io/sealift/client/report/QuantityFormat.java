@@ -11,12 +11,12 @@ public final class QuantityFormat {
 
   private QuantityFormat() {}
 
-  /** For example {@code 1.5 GiB}. */
+  /** Formats a byte count, such as {@code 1.5 GiB}. */
   public static String bytes(long count) {
     return ByteSize.rounded(count);
   }
 
-  /** For example {@code 350.0 MiB/s}. */
+  /** Formats a transfer rate, such as {@code 350.0 MiB/s}. */
   public static String rate(long bytes, Duration elapsed) {
     return perSecond((long) (bytes / Math.max(elapsed.toNanos() / 1e9, 1e-3)));
   }
@@ -25,12 +25,12 @@ public final class QuantityFormat {
     return bytes(bytes) + "/s";
   }
 
-  /** For example {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0 B}. */
+  /** Formats a transferred amount with its rate, such as {@code 1.5 GiB at 350.0 MiB/s}, or {@code 0 B}. */
   public static String moved(long bytes, Duration elapsed) {
     return bytes == 0 ? bytes(0) : bytes(bytes) + " at " + rate(bytes, elapsed);
   }
 
-  /** For example {@code 5.0 MiB of 100.0 MiB sent, 95 % saved}. */
+  /** Formats the sent share of a total, such as {@code 5.0 MiB of 100.0 MiB sent, 95 % saved}. */
   public static String sent(long sentBytes, long totalBytes) {
     // Cap at the total, because encryption adds a few bytes to each sent block.
     long sent = Math.min(sentBytes, totalBytes);
@@ -39,7 +39,7 @@ public final class QuantityFormat {
         .formatted(bytes(sent), bytes(totalBytes), saved == 0 ? "" : ", " + saved + " % saved");
   }
 
-  /** For example {@code 50 s}, {@code 3 min 20 s} or {@code 1 h 5 min}. */
+  /** Formats a duration, such as {@code 50 s}, {@code 3 min 20 s} or {@code 1 h 5 min}. */
   public static String duration(long seconds) {
     int unit = unit(seconds);
     long rest = unit + 1 < TIME_UNITS.length ? seconds % TIME_UNITS[unit] : 0;
@@ -47,7 +47,7 @@ public final class QuantityFormat {
     return inUnit(seconds, unit) + (next == 0 ? "" : " " + inUnit(rest, unit + 1));
   }
 
-  /** For example {@code 3 min ago}, or {@code in 29 d} for a time in the future. */
+  /** Formats a time relative to now, such as {@code 3 min ago}, or {@code in 29 d} for a time in the future. */
   public static String age(Instant time, Instant now) {
     long seconds = Duration.between(time, now).toSeconds();
     String length = inUnit(Math.abs(seconds), unit(Math.abs(seconds)));

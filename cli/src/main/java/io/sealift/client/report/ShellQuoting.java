@@ -1,6 +1,6 @@
 package io.sealift.client.report;
 
-/** Words of printed command lines. */
+/** Quotes arguments for a POSIX shell, for printed commands and generated scripts. */
 public final class ShellQuoting {
   private ShellQuoting() {}
 

@@ -1,5 +1,5 @@
 /**
- * How work reports to its caller: failures with their exit codes, progress, and amounts in words.
+ * Types through which the client library reports to a command: failures with exit codes, progress, and formatted sizes and durations.
  * Nothing here prints.
  */
 @NullMarked

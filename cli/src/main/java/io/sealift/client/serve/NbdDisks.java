@@ -15,9 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The disks of a region's images as NBD exports. Their names are {@code IMAGE_ID/DISK}, so a name
- * never changes its content. With {@code /DISK_DIGEST} after it, not even the head office can
- * change that. Safe for use by many threads.
+ * The disks of a region's images as NBD exports. An export is named {@code IMAGE_ID/DISK}, so it always has the same content. A client can append {@code /DISK_DIGEST} to pin the content even against a compromised head office. Safe for use by many threads.
  */
 public record NbdDisks(RemoteImages images) implements NbdExports {
   private static final Pattern NAME =

@@ -3,7 +3,7 @@ package io.sealift.client.site;
 import io.sealift.model.RegionId;
 import java.io.IOException;
 
-/** An agent has described an image in a way that no coordinator has signed for its region. */
+/** Thrown if an agent returns image metadata without a valid coordinator signature for the agent's region. */
 final class ForgedImageException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -29,7 +29,7 @@ import java.util.Set;
 /**
  * A host's cache of the agents and signing keys of the sites that one access key may use. It is in
  * a private file below the user's configuration directory, and has no secret. If that file cannot
- * be written, the knowledge ends with the process. Safe for use by many threads.
+ * be written, the cache is kept only in memory. Safe for use by many threads.
  */
 public final class SavedSites {
   private static final Duration STALE = Duration.ofDays(1);
@@ -40,9 +40,9 @@ public final class SavedSites {
   private volatile boolean isWritten;
 
   /**
-   * The content of the file.
+   * The cached sites, as stored in the cache file.
    *
-   * @param session the caller
+   * @param session describes the access key and its account
    */
   public record CachedSites(SessionJson session, List<SavedSite> sites) {
     Optional<SavedSite> site(String region) {
@@ -51,7 +51,7 @@ public final class SavedSites {
   }
 
   /**
-   * One region.
+   * The cached agents and signing keys of one region.
    *
    * @param signingKeys the coordinators' keys that may have signed the site's images
    * @param isListed false once coordinators no longer name the region
@@ -59,7 +59,7 @@ public final class SavedSites {
   public record SavedSite(
       RegionId region, List<SiteAgentJson> agents, List<String> signingKeys, boolean isListed) {}
 
-  /** Reads the file of the client's address and access key. A damaged file counts as none. */
+  /** Loads the cache file for the client's cluster address and access key. A damaged file is treated as missing. */
   public SavedSites(ApiClient client, Map<String, String> environment) {
     this.client = client;
     file = file(environment, client.endpoint().toString(), client.accessKey().id());
@@ -76,7 +76,7 @@ public final class SavedSites {
     return ClientCodec.file(file, CachedSites.class).readOrEmpty();
   }
 
-  /** Deletes the file of a context with these variables. */
+  /** Deletes the cache file of a saved login, which {@code context} gives as {@code SEALIFT_*} variables. */
   public static void delete(Map<String, String> environment, Map<String, String> context)
       throws IOException {
     Optional<Path> file =
@@ -109,7 +109,7 @@ public final class SavedSites {
     return known.isPresent();
   }
 
-  /** Fails if this host knows nothing only because its file needs a newer release. */
+  /** Throws if the cache file exists but needs a newer release of Sealift. */
   void requireUsable() throws IOException {
     if (file.isPresent()) {
       var unused = ClientCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
@@ -125,7 +125,7 @@ public final class SavedSites {
   }
 
   /**
-   * Asks a coordinator, saves the answer, and returns it. The coordinator first waits some seconds
+   * Fetches the list of sites from a coordinator, caches it, and returns it. The coordinator first waits some seconds
    * until the online sites have applied all changes.
    */
   public SitesJson refresh() throws IOException, InterruptedException {
@@ -149,13 +149,13 @@ public final class SavedSites {
     }
   }
 
-  /** Whether the last refresh has reached the file. */
+  /** Whether the last fetched list of sites was written to the cache file. */
   public boolean isWritten() {
     return isWritten;
   }
 
   /**
-   * Claims the daily refresh of the cache. Processes coordinate through the file's modification
+   * Returns whether this process should do the cache's daily refresh. Processes coordinate through the file's modification
    * time; a wrong clock causes only one extra refresh.
    */
   boolean claimRefresh() {

@@ -31,17 +31,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Images of one site, as a coordinator has signed them. The agent chooses which ones it sends, so
- * only the signed fields decide what a name means.
+ * Images of one site, as a coordinator has signed them. Image names are resolved only from signed fields, because the agent that sends the list is untrusted.
  *
- * @param account the host's own
+ * @param account the account of this host's access key
  * @param images the newest first
  */
 public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> images) {
   private static final Pattern WHOLE_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final Pattern PART_OF_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
 
-  /** Refuses the whole answer if one image is forged. */
+  /** Verifies the coordinator's signature on each image in an agent's response. One invalid image fails the whole response. */
   static SiteCatalog verify(SavedSite site, AccountId account, List<SignedImage> answer)
       throws IOException {
     TextVerifier coordinators = TextVerifier.of(site.signingKeys());
@@ -88,7 +87,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
    * @throws RestFailure with status 404 unless exactly one image matches
    */
   public SiteImage find(String text) throws RestFailure {
-    // A text that looks like an id is never a name, so that a deleted image finds no other one.
+    // Never treat a full image id as a name, or a deleted image's id could match another image that is named like it.
     Optional<SiteImage> named =
         WHOLE_ID.matcher(text).matches()
             ? Optional.empty()
@@ -111,8 +110,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     String owner = name.account().orElse(account.value());
     return images.stream()
         .filter(entry -> entry.image().owner().value().equals(owner))
-        // A bare name must be the caller's image, and only owners see a key name. The cached
-        // account may be another access key's.
+        // A name without an account prefix must match the caller's own image. The cached account id may be wrong, so also require the encryption key's name, which only owners see.
         .filter(entry -> name.account().isPresent() || entry.image().keyName().isPresent())
         .filter(entry -> entry.image().name().equals(name.name()))
         .filter(entry -> isVersion(name, entry))
@@ -135,7 +133,7 @@ public record SiteCatalog(RegionId region, AccountId account, List<SiteImage> im
     return name.digest().isEmpty() && name.version().orElse("latest").equals("latest");
   }
 
-  /** Describes an image as a coordinator would for this text, but without its other copies. */
+  /** Builds the result of looking up the name or id {@code text}, in the same form as a coordinator's, but without copies in other regions. */
   static ImageFound found(String text, SiteImage entry) {
     ImageJson image = entry.image();
     Optional<String> notice = Optional.empty();

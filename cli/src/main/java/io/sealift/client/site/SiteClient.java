@@ -60,7 +60,7 @@ public final class SiteClient {
     this.notes = notes;
   }
 
-  /** Authenticates an agent as a member of the region, and returns its greeting. */
+  /** Authenticates an agent as a member of the region, and returns its handshake response. */
   public static HostApi.Greeting greet(RegionId region, SiteAgentJson agent, ApiClient client)
       throws IOException, InterruptedException {
     return SiteConnection.greet(region, agent, client.accessKey(), client.proxies()).greeting();
@@ -85,7 +85,7 @@ public final class SiteClient {
         var unused = SiteConnection.greet(saved.region(), agent, key, proxies);
         return true;
       } catch (IOException e) {
-        // The next agent may answer.
+        // Ignore this agent's failure, and try the next agent.
       }
     }
     return false;
@@ -107,7 +107,7 @@ public final class SiteClient {
   }
 
   /**
-   * Finds an image by a user's text, also one that cannot be read now.
+   * Finds an image by name or id, even if it cannot be read now.
    *
    * @throws RestFailure with status 404 unless exactly one image matches
    */
@@ -116,10 +116,9 @@ public final class SiteClient {
   }
 
   /**
-   * Finds an image by a user's text, and refuses it unless it can be read.
+   * Finds an image by name or id, and throws unless it can be read.
    *
-   * @throws RestFailure with status 404 unless exactly one image matches, or with the image's
-   *     refusal
+   * @throws RestFailure with status 404 unless exactly one image matches, or with the reason why the image cannot be read
    */
   public ImageFound readable(String text) throws IOException, InterruptedException {
     return SiteCatalog.found(text, granted(find(text)));
@@ -138,7 +137,7 @@ public final class SiteClient {
    * Returns the agent's address and the tickets for downloading an image. Sizes and digests come
    * from the coordinator's signed description.
    *
-   * @throws RestFailure with status 404 for an unknown image, or with the image's refusal
+   * @throws RestFailure with status 404 for an unknown image, or with the reason why the image cannot be read
    */
   public DownloadJson offer(ImageId id) throws IOException, InterruptedException {
     Reply<SiteImages> reply = images(new ImageSelector(Optional.empty(), Optional.of(id)));
@@ -192,7 +191,7 @@ public final class SiteClient {
         return new Reply<>(last.get(), last.get().call(route, request));
       }
     } catch (IOException e) {
-      // The proof may have expired, or the agent may have restarted.
+      // Authenticate again below: this host's challenge response may have expired, or the agent may have restarted.
       connection = Optional.empty();
     }
     IOException problem =

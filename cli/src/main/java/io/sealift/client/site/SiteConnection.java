@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An authenticated agent, with this host's response to its challenge. The response expires after 30
+ * A session with an authenticated agent. It holds this host's response to the agent's challenge, which authorizes each request. The response expires after 30
  * minutes, or when the agent restarts. Thread-safe.
  */
 record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting, HostProof proof) {
@@ -54,15 +54,14 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
             new AgentPorts(agent.endpoint(), agent.others()).control().orThrough(proxies).ways());
     List<IOException> problems = new ArrayList<>();
     while (true) {
-      // Try routes until a greeting verifies, because an address may belong to another machine in
-      // this network.
+      // Try the agent's addresses until the peer proves its identity, because in this network an address may belong to a different machine.
       Dialer rest = new Dialer(left);
       var anybody =
           new HttpTarget(rest, LeafCertificateTrust.context(any -> {}).getSocketFactory());
       HttpCall call = prepare(anybody, HostApi.GREET, Map.of());
       try {
         Greeting greeting = greeting(call, region, agent);
-        // Reuse the connection that the greeting has authenticated, to save a TLS handshake.
+        // Reuse the connection on which the agent has just proved its identity, to save a TLS handshake.
         HttpTarget server =
             anybody.pinnedTo(
                 LeafCertificateTrust.pinned(greeting.certificateSha256()).getSocketFactory());
@@ -126,7 +125,7 @@ record SiteConnection(SiteAgentJson agent, HttpTarget server, Greeting greeting,
       } catch (NewerReleaseException e) {
         throw UpgradeNeededException.toRead("its answer", e);
       } catch (IOException e) {
-        // The decoder's message may repeat the agent's text.
+        // Use a generic message, because the decoder's message may quote untrusted text from the agent.
         throw new IOException("its answer is malformed", e);
       }
     }

@@ -51,13 +51,13 @@ public final class SiteRequestRouter {
 
   private record CachedOutage(NoCoordinatorException problem, long endNanos) {}
 
-  /** A question for a site. */
+  /** A request to a site's agents that returns a result of type {@code A}. */
   @FunctionalInterface
   public interface SiteCall<A> {
     A ask(SiteClient site) throws IOException, InterruptedException;
   }
 
-  /** A question for the head office. */
+  /** A request to a coordinator that returns a result of type {@code A}. */
   @FunctionalInterface
   public interface HeadOfficeCall<A, E extends Exception> {
     A ask() throws IOException, InterruptedException, E;
@@ -80,7 +80,7 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Describes the access key. Only the first use of a cluster on this host needs a coordinator.
+   * Returns the cached details of the caller's access key. Only the first use of a cluster on this host needs a coordinator.
    *
    * @throws NoCoordinatorException if nothing is cached, and no coordinator is reachable
    */
@@ -115,9 +115,9 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Asks the site first.
+   * Sends a request to the site, and falls back to the head office if that fails.
    *
-   * @param region by default the {@link LocalRegionFinder}. Without one, the head office is asked
+   * @param region defaults to this machine's region; if that is unknown, the head office is tried
    *     first
    * @throws RestFailure if the request is refused
    * @throws E if {@code atOffice} throws it
@@ -133,10 +133,10 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Asks the site first.
+   * Sends a request to the region's site, and falls back to the head office if that fails.
    *
-   * @param wasGranted whether the site has granted this before. Then its silence is an outage, and
-   *     the head office is not asked: after a restore, it may refuse what the site still grants
+   * @param wasGranted whether the site has allowed this request before. If so, an unreachable site
+   *     causes no fallback, because a restored head office might refuse access that the site allows
    * @throws RestFailure if the request is refused
    * @throws ForgedImageException if the site's response is forged; the head office is then not
    *     asked
@@ -164,9 +164,9 @@ public final class SiteRequestRouter {
   }
 
   /**
-   * Asks a site only if no coordinator answers, or if a restore has suspended the access key.
+   * Sends a request to the head office. Falls back to a site only if no coordinator answers, or if a restore has suspended the access key.
    *
-   * @param region by default the only saved one that answers
+   * @param region the fallback site; by default the local site, or the only reachable one
    * @throws RestFailure if the request is refused; with {@code SUSPENDED} only if no site grants it
    *     instead
    * @throws E if {@code atOffice} throws it
@@ -264,8 +264,8 @@ public final class SiteRequestRouter {
     try {
       SiteClient site = require(region);
       A answer = question.ask(site);
-      // Do the daily refresh at most once in a process, so that a running server does not depend on
-      // the head office.
+      // Refresh a day-old site cache only on the first request, so that a running image server does
+      // not depend on the head office.
       if (!hasAnswered.getAndSet(true) && !site.isAlone() && saved.claimRefresh()) {
         var unused = learnsOf(region);
       }

@@ -74,7 +74,7 @@ public final class AgentClient {
   private final Endpoint endpoint;
   private final Duration stallLimit;
 
-  /** A transfer that the agent expects at its block port. */
+  /** A transfer that was registered with the agent over TLS: its id, and the data port to connect to. */
   record AnnouncedTransfer(Dialer port, String transferId) {
     Endpoint endpoint() {
       return port.endpoint();
@@ -82,7 +82,7 @@ public final class AgentClient {
   }
 
   private record AgentError(OpenEnum<FailureCode> code, String message) {
-    /** Returns empty for a refusal that is only a line of text. */
+    /** Parses an agent's JSON error body. Returns empty if the body is plain text. */
     static Optional<AgentError> of(String body) {
       try {
         return Optional.of(ApiJson.decode(body.getBytes(UTF_8), AgentError.class));
@@ -91,7 +91,7 @@ public final class AgentClient {
       }
     }
 
-    /** Returns empty for a code of a newer release. */
+    /** Returns the failure code, or empty if this release of Sealift does not know it. */
     Optional<FailureCode> knownCode() {
       return Arrays.stream(FailureCode.values()).filter(code::is).findFirst();
     }
@@ -123,7 +123,7 @@ public final class AgentClient {
   /**
    * Sends the blocks of one segment that the agent asks for, until it has stored all durably.
    *
-   * @param stored gets the plain bytes of the segment that the agent has written
+   * @param stored receives the number of plain bytes of the segment that the agent has written
    */
   void upload(
       TransferOffer.OfferedDisk disk,
@@ -149,7 +149,7 @@ public final class AgentClient {
     transfer(disk, path("downloads", disk, Integer.toString(segment)), transfer, receiver);
   }
 
-  /** Announces the transfer of one segment with a new key, and runs it. */
+  /** Registers one segment's transfer with the agent under a new key, and runs {@code work} on the encrypted channel. */
   private void transfer(
       TransferOffer.OfferedDisk disk, String path, TransferMode transfer, ChannelAction work)
       throws IOException, InterruptedException, FailureException {
@@ -183,7 +183,7 @@ public final class AgentClient {
         announce(disk, ReadRequest.PREFIX + disk.snapshotId(), transfer, key), key);
   }
 
-  /** Fills the array with a new key, and gives it to the agent. */
+  /** Generates a random transfer key into {@code key}, and sends it to the agent over TLS to register a transfer. */
   private AnnouncedTransfer announce(
       TransferOffer.OfferedDisk disk, String path, TransferMode transfer, byte[] key)
       throws IOException, InterruptedException {
@@ -200,7 +200,7 @@ public final class AgentClient {
   }
 
   /**
-   * Takes only the port from the agent's answer, so that an agent cannot send the client to another
+   * Parses the agent's response to a transfer request. Uses only the port of the returned address, so that an agent cannot send the client to another
    * machine.
    */
   AnnouncedTransfer ready(BufferedResponse answer, DialRoute proved) throws IOException {
@@ -324,7 +324,7 @@ public final class AgentClient {
     if (code.filter(FailureCode::isServiceOutage).isPresent()) {
       return new ServiceOutageException(words);
     }
-    // A conflict is retried, because the next offer shows whether the job was paused or cancelled.
+    // Treat HTTP 409 as retryable: the retry asks the coordinator for new tickets, which reveals whether the job was paused or cancelled.
     boolean passing =
         status == UNAUTHORIZED
             || status == REQUEST_TIMEOUT

@@ -7,7 +7,7 @@ import io.sealift.net.http.BlockConnection;
 import io.sealift.protocol.message.SegmentTransfer;
 import java.nio.ByteBuffer;
 
-/** The bodies of one request to an agent's block port and of its answer. Confined to one thread. */
+/** A two-way byte stream to an agent's data port: writes go to an HTTP request's body, and reads come from its response's body. Confined to one thread. */
 final class BlockPortStream implements SealedChannel.ByteTransport, AutoCloseable {
   private static final int OK = 200;
 
@@ -19,7 +19,7 @@ final class BlockPortStream implements SealedChannel.ByteTransport, AutoCloseabl
     this.connection = connection;
   }
 
-  /** Starts the request of an announced transfer. */
+  /** Connects to the agent's data port, and sends the HTTP request headers for a transfer that was registered over TLS. */
   static BlockPortStream open(
       AgentClient.AnnouncedTransfer ready, String path, BlockConnection.Timeouts timeouts)
       throws FailureException {
@@ -49,7 +49,7 @@ final class BlockPortStream implements SealedChannel.ByteTransport, AutoCloseabl
 
   @Override
   public void read(byte[] into, int length, StopSignal waiting) throws FailureException {
-    // The head of the answer is not authenticated, so its text is not shown as the reason.
+    // Report a generic error, because the response headers are not authenticated.
     if (!isAnswered && connection.readHead(StopSignal.NONE).status() != OK) {
       throw connection.failure("it did not start the transfer");
     }

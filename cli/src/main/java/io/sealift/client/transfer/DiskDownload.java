@@ -54,7 +54,7 @@ public final class DiskDownload {
   private volatile boolean damaged;
 
   /**
-   * The offers and transfer settings that the downloads of one image's disks share.
+   * The tickets and transfer settings that the downloads of one image's disks share.
    *
    * @param timeout a download fails if no block arrives for this long
    */
@@ -94,8 +94,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Requires the verified segment list to have the geometry of the first offer, which was not
-   * verified.
+   * Checks that the disk, block and segment sizes that the cluster first stated match those of the digest-verified segment list.
    */
   private DiskHashes withSameGeometry(DiskHashes checked) throws TransferRefusedException {
     if (!checked.geometry().equals(geometry)) {
@@ -115,7 +114,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Completes a file, and makes it durable. Bytes of an earlier export stay only if their segment
+   * Downloads the disk's missing segments into a partial export file, and syncs the file. Bytes of an earlier export stay only if their segment
    * matches the digest.
    *
    * @param replaced if this file exists, equal blocks are taken from it
@@ -126,7 +125,7 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     continues = !part.isEmpty();
     part.writeFrame();
-    // Opened only for a continued export, because opening loads a native library, which is slow.
+    // Open the partial file for reading only when resuming, because opening loads a native library, which is slow.
     try (DiskFile earlier = continues ? DiskFile.open(part.file(), Files.size(part.file())) : null;
         DiskFile old =
             Files.isReadable(replaced) ? DiskFile.open(replaced, Files.size(replaced)) : null) {
@@ -134,7 +133,7 @@ public final class DiskDownload {
         compareWith(part.diskIn(old));
       }
       Disk present = earlier == null ? null : new FileDisk(part.diskIn(earlier), geometry);
-      // A continued export checks all segments, because the file may also be damaged where the
+      // A resumed export checks all segments, because the file may also be damaged where the
       // image is empty.
       run(
           continues ? allSegments() : dataSegments(progress),
@@ -147,15 +146,14 @@ public final class DiskDownload {
             }
           });
     } finally {
-      // Drop the delta base, because its file is closed now.
+      // Stop reusing blocks of the old output file, because it is closed now.
       older = DeltaBase::none;
     }
     part.sync();
   }
 
   /**
-   * Overwrites the start of a device with the raw disk, durably. The device's old content is the
-   * delta base.
+   * Overwrites the start of a device with the raw disk, durably. Blocks that the device already holds are reused instead of downloaded.
    *
    * @throws LocalFileException if the device cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
@@ -191,7 +189,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Writes a raw or qcow2 file from its first byte to its last. The route must have one connection.
+   * Writes a raw or qcow2 file from its first byte to its last. The download must be configured with a single connection.
    *
    * @throws LocalFileException if the stream cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
@@ -260,7 +258,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Names the current work for the progress display. A continued export shows as checking until it
+   * Names the current work for the progress display. A resumed export shows as "checking" until it
    * receives the first block.
    */
   public String state() {
@@ -280,7 +278,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Passes each block with its position on the disk to the sink. Returns the bytes of all blocks.
+   * Downloads one segment, and passes each block with its disk offset to the sink. Returns the total size of the blocks.
    */
   private long fetch(
       AgentClient agent,
@@ -331,8 +329,7 @@ public final class DiskDownload {
   }
 
   /**
-   * Uses these bytes as the delta base, so that equal blocks are not downloaded. The size may
-   * differ.
+   * Sets an older local disk, of any size, from which equal blocks are reused instead of downloaded.
    */
   private void compareWith(FileDisk.SparseFile bytes) {
     if (route.transfer() == TransferMode.FULL || bytes.sizeBytes() == 0) {

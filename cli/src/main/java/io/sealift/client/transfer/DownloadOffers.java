@@ -35,8 +35,7 @@ public final class DownloadOffers implements TransferOffer.Source {
   private static final Duration REPORT_LIMIT = Duration.ofSeconds(4);
 
   /**
-   * The minimum time between mismatch reports for a snapshot, since a VM may retry a bad block
-   * endlessly. Reports repeat, because a verification clears them.
+   * The minimum time between mismatch reports for a snapshot, since a VM may retry a corrupt block endlessly. One report is not enough, because verifying the image clears earlier reports.
    */
   private static final long REPORT_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -47,7 +46,7 @@ public final class DownloadOffers implements TransferOffer.Source {
   private final SiteRequestRouter.HeadOfficeCall<DownloadJson, IOException> question;
   private final Consumer<String> warnings;
 
-  /** For each snapshot that was offered, the answer that named it. */
+  /** For each snapshot, the last response that said where to download it. */
   private final Map<SnapshotId, DownloadJson> answers = new ConcurrentHashMap<>();
 
   private final Set<SnapshotId> faulty = ConcurrentHashMap.newKeySet();
@@ -57,9 +56,9 @@ public final class DownloadOffers implements TransferOffer.Source {
   private volatile boolean isFromSite;
 
   /**
-   * Creates a source of offers, without sending a request.
+   * Prepares to look up where an image can be downloaded, without sending a request.
    *
-   * @param question asks the head office for an offer
+   * @param question asks the head office for an agent's address and download tickets
    */
   public DownloadOffers(
       SiteRequestRouter sites,
@@ -74,13 +73,13 @@ public final class DownloadOffers implements TransferOffer.Source {
     this.warnings = warnings;
   }
 
-  /** Asks the head office first, until it names the image's own region or does not answer. */
+  /** Makes later lookups try the head office before the site, until the head office is unreachable or directs the download to the image's own region. */
   public void preferOffice() {
     prefersOffice = true;
   }
 
   /**
-   * Fetches a new offer.
+   * Fetches an agent's address and fresh tickets for downloading the image.
    *
    * @throws RestFailure if access is refused, or the offered disks do not match the image's digest
    */
@@ -108,8 +107,7 @@ public final class DownloadOffers implements TransferOffer.Source {
   }
 
   /**
-   * Verifies an offer's disks against the image's digest, and records the offer. Every offer must
-   * pass through here.
+   * Verifies the disks in a download response against the image's digest, and records the response. Every response must pass this check.
    */
   private DownloadJson remember(DownloadJson answer, boolean fromSite) throws RestFailure {
     Optional<String> flaw =
@@ -132,14 +130,13 @@ public final class DownloadOffers implements TransferOffer.Source {
     try {
       return offer(ask());
     } catch (RestFailure e) {
-      // A transfer ends at a refusal, and tries again after other failures.
+      // Wrap a temporary refusal in a plain IOException, because the caller never retries a RestFailure.
       throw isFinal(e) ? e : new IOException(e.reason(), e);
     }
   }
 
   /**
-   * Whether waiting does not help. A site does not know a running or new copy, so its readers wait
-   * while the head office is away.
+   * Whether the error is permanent. A site's "not found" counts as temporary if the head office is unreachable and the site has not been serving the image, because the site may not know a new copy yet.
    */
   public boolean isFinal(IOException problem) {
     return problem instanceof RestFailure failure
@@ -193,8 +190,7 @@ public final class DownloadOffers implements TransferOffer.Source {
   }
 
   /**
-   * Reports a digest mismatch to the coordinator. Synchronized, so that other threads fetch their
-   * next offer only after the report.
+   * Reports a digest mismatch to the coordinator. Synchronized, so that other threads ask for another copy only after the report.
    */
   private synchronized void report(SnapshotId snapshot) throws IOException, InterruptedException {
     Long last = reportedAtNanos.get(snapshot);
@@ -207,7 +203,7 @@ public final class DownloadOffers implements TransferOffer.Source {
           .callWithin(
               REPORT_LIMIT, TransferApi.REPORT_MISMATCH.of(image), new MismatchReport(snapshot));
     } catch (RestFailure e) {
-      // A repair may have replaced the snapshot meanwhile.
+      // Ignore "not found": a repair may have replaced the snapshot meanwhile.
       if (!e.isNotFound()) {
         throw e;
       }

@@ -60,7 +60,7 @@ public final class HashedDisk {
   }
 
   /**
-   * Reads the disks with all processors.
+   * Reads and hashes the disks, using all processors.
    *
    * @param geometry returns the blocks and segments for a disk's size
    * @throws LocalFileException if a disk cannot be read, or changes meanwhile
@@ -197,7 +197,7 @@ public final class HashedDisk {
   }
 
   /**
-   * Hashes a segment again, and fails if it has changed. A file's time does not always show that.
+   * Hashes a segment again, and fails if it has changed. The file's modification time does not reveal every change.
    */
   BlockHashes readAgain(int segment) throws LocalFileException, FailureException {
     BlockHashes now = raw().hashes(segment);

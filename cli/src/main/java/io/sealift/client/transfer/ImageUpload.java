@@ -21,10 +21,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Uploads the disks of an image to an agent of its region. Segments that the image already has are
- * not sent again. They cannot be from another file, because the job fixes the digests of the disks.
+ * not sent again. Such segments cannot come from a different file, because the job fixes the digests of the disks.
  */
 public final class ImageUpload {
-  /** The heap budget for the indexes of delta bases. Patch windows get the same amount again. */
+  /** The heap budget for indexing the older versions against which patches are computed. The patch buffers have a separate budget of the same size. */
   private static final long PATCH_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
   private final List<HashedDisk> disks;
@@ -37,8 +37,7 @@ public final class ImageUpload {
   private final AtomicLong done = new AtomicLong();
 
   /**
-   * For each unfinished segment, the bytes that the agent has written. They outlast a broken
-   * connection.
+   * For each unfinished segment, the bytes that the agent has written. The counts are kept across retries.
    */
   private final Map<SegmentTransfers.SegmentRef, AtomicLong> moving = new ConcurrentHashMap<>();
 

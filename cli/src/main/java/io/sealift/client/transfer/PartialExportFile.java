@@ -81,8 +81,8 @@ public final class PartialExportFile implements AutoCloseable {
           FileChannel.open(
               file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OWNER_ONLY);
     } catch (FileAlreadyExistsException e) {
-      // Another program has created the file since it was checked. The next export must not take
-      // it for its own.
+      // Another program has just created the file. Clear the state file, so that the next export
+      // does not try to resume into that file.
       state.truncate(0);
       throw taken(file);
     }
@@ -93,7 +93,7 @@ public final class PartialExportFile implements AutoCloseable {
     } catch (IOException e) {
       created.close();
       Files.deleteIfExists(file);
-      // A file system without holes, such as exFAT, needs space for the zeros too.
+      // Suggest qcow2 for a sparse raw disk: file systems such as exFAT also allocate the zeros.
       boolean isThin = isRaw() && disk.dataBytes() < sizeBytes;
       throw cannotWrite(
           sizeBytes,
@@ -102,7 +102,7 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  /** Checks the owner again, because the file may not have existed at the first check. */
+  /** Opens the file to resume. Rechecks its owner, in case another user has just created it. */
   private FileChannel reopen() throws IOException, CommandFailure {
     requireOwn(file);
     return FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
@@ -120,8 +120,8 @@ public final class PartialExportFile implements AutoCloseable {
     FileChannel state = lock(file);
     boolean begun = state.size() > 0;
     try {
-      // The first line of the text file is written before the data file is created. A data file
-      // without it belongs to someone else.
+      // Refuse an existing data file if the state file is empty: an export writes its state first,
+      // so it cannot have created this file.
       if (!begun && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
         throw taken(file);
       }
@@ -141,7 +141,7 @@ public final class PartialExportFile implements AutoCloseable {
             .formatted(file));
   }
 
-  /** Refuses a link, and a file of another user, who could read the disk in it. */
+  /** Refuses a symlink, or a file owned by another user, who could then read the exported disk. */
   private static void requireOwn(Path file) throws IOException, CommandFailure {
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
         && !Directories.isOwn(file, Directories.of(file))) {
@@ -170,7 +170,7 @@ public final class PartialExportFile implements AutoCloseable {
         channel.close();
         throw CommandFailure.refused("--output: another export is writing " + file);
       }
-      // If another export has ended meanwhile, it has deleted the file that was just locked.
+      // Retry if the locked state file was deleted meanwhile by an export that has just finished.
       if (opened.isPresent() && opened.equals(identity(stateFile))) {
         return channel;
       }
@@ -178,7 +178,7 @@ public final class PartialExportFile implements AutoCloseable {
     }
   }
 
-  // The file must not be opened here, because closing it would release the lock.
+  // Identifies a file without opening it: closing any descriptor would release its POSIX lock.
   private static Optional<Object> identity(Path path) throws IOException {
     try {
       BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
@@ -207,7 +207,7 @@ public final class PartialExportFile implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(state.size()));
     while (bytes.hasRemaining() && state.read(bytes, bytes.position()) >= 0) {}
     String text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII);
-    // The last line may be incomplete after a crash or on a full disk.
+    // Drop an incomplete last line, which a crash or a full disk can leave.
     int end = text.lastIndexOf('\n') + 1;
     state.truncate(end);
     Map<Integer, Long> found = new HashMap<>();
@@ -238,7 +238,7 @@ public final class PartialExportFile implements AutoCloseable {
     return layout instanceof DiskLayout.Raw;
   }
 
-  /** Returns the disk in a file of this export's format. */
+  /** Returns a reader for the virtual disk in a file of this export's format, raw or qcow2. */
   FileDisk.SparseFile diskIn(DiskFile content) throws IOException {
     try {
       return isRaw() ? content : Qcow2Clusters.of(content);
@@ -338,8 +338,7 @@ public final class PartialExportFile implements AutoCloseable {
   }
 
   /**
-   * Ends the export: gives the final name to the complete file. It gets the rights of a replaced
-   * file.
+   * Ends the export: gives the final name to the complete file. If it replaces a file, it inherits that file's owner and permissions.
    *
    * @throws FileAlreadyExistsException if the output exists and may not be replaced
    */

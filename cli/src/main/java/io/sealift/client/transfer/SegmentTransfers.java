@@ -23,8 +23,7 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 /**
- * Transfers segments over several connections at once. A failed segment is tried again with a new
- * offer, because the agent may have stopped or the ticket may have expired. The transfer fails if
+ * Transfers segments over several connections at once. A failed segment is tried again with a new {@link TransferOffer}, because the agent may have stopped or the ticket may have expired. The transfer fails if
  * no block arrives within the given timeout. It fails at once if retrying does not help.
  */
 final class SegmentTransfers {
@@ -32,7 +31,7 @@ final class SegmentTransfers {
   private static final int MAX_ATTEMPTS = 100;
   private static final int FEW_ATTEMPTS = 4;
 
-  /** A restart of an agent fails one or two attempts, which users need not see. */
+  /** How many failed attempts cause no warning, because an agent's restart causes one or two. */
   private static final int SILENT_ATTEMPTS = 2;
 
   /**
@@ -41,7 +40,7 @@ final class SegmentTransfers {
    */
   private static final Duration SILENT_FAILURES = Duration.ofSeconds(4);
 
-  /** On a slow link, another transfer may occupy the agent's slot for this long. */
+  /** How long to wait for a busy agent. On a slow link, another transfer may hold its slot for hours. */
   private static final Duration BUSY_TIMEOUT = Duration.ofHours(3);
 
   private static final Duration SILENT_BUSY = Duration.ofSeconds(20);
@@ -89,7 +88,7 @@ final class SegmentTransfers {
   }
 
   /**
-   * Transfers all pieces. Calls {@code show} regularly on the calling thread, and {@code retrying}
+   * Transfers the given segments in parallel. Calls {@code show} regularly on the calling thread, and {@code retrying}
    * once when segments begin to fail again and again.
    *
    * @param show returns the bytes that are done, also those of unfinished segments
@@ -142,7 +141,7 @@ final class SegmentTransfers {
   }
 
   /**
-   * Starts no new segment after a failure, because the calling thread may notice the failure late.
+   * Transfers a segment, unless another segment has already failed. Workers check this themselves, because the main thread may cancel them late.
    */
   private boolean moveUnlessFailed(SegmentRef piece, TransferAction mover)
       throws IOException, InterruptedException {
@@ -179,16 +178,15 @@ final class SegmentTransfers {
         if (hasStoodFor(BUSY_TIMEOUT)) {
           throw e;
         }
-        // Says nothing at first, because the agent may be busy with this command's own transfers.
+        // Delay the "agent is busy" warning, because the agent may be busy with this command's own transfers.
         retryReason = hasStoodFor(SILENT_BUSY) ? String.valueOf(e.getMessage()) : "";
       } catch (IOException e) {
-        // Progress resets the attempt count, so a link may drop any number of times. The calling
-        // thread may record that progress only during the backoff.
+        // Reset the attempt count if any progress was recorded since the previous failure, even during the backoff. So a link may drop any number of times while data still arrives.
         long success = lastSuccess.get();
         attempt = success == successBefore ? attempt + 1 : 1;
         successBefore = success;
         attempt = e instanceof ServiceOutageException && !hasStoodFor(BUSY_TIMEOUT) ? 0 : attempt;
-        // Give up early on TLS errors, which one new offer should fix, and on a full store, which
+        // Give up early on TLS errors, which refetching the agent's certificate hash should have fixed, and on a full store, which
         // needs an operator.
         hopeless += e instanceof SSLException || e instanceof RegionFullException ? 1 : 0;
         if (hopeless == FEW_ATTEMPTS

@@ -10,8 +10,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Writes an exported file to a stream, which cannot go back. A retry repeats blocks, and they are
- * skipped. Used by one thread at a time.
+ * Writes an exported file to a stream, which cannot seek. Skips blocks that a retried download delivers a second time. Used by one thread at a time.
  */
 final class SequentialDiskWriter {
   private static final int ZERO_BYTES = 1 << 20;
@@ -31,7 +30,7 @@ final class SequentialDiskWriter {
     layout.writeHead((bytes, position) -> append(bytes));
   }
 
-  /** Starts or repeats a segment. Writes the zeros before it now, while no agent waits. */
+  /** Registers the blocks of the segment that is downloaded next. Writes the preceding zeros now, so that they do not stall the agent's connection later. */
   void expect(BlockSet blocks) throws LocalFileException {
     for (int block : blocks.numbers()) {
       awaited.add(layout.filePosition(blocks.geometry().blockOffset(blocks.segment(), block)));

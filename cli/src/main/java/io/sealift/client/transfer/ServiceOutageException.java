@@ -2,7 +2,7 @@ package io.sealift.client.transfer;
 
 import java.io.IOException;
 
-/** The agent answers, but its region's S3 server or key service is away. Waiting helps. */
+/** Thrown if the agent is reachable, but its region's S3 server or key service is down. Retry later. */
 final class ServiceOutageException extends IOException {
   ServiceOutageException(String message) {
     super(message);

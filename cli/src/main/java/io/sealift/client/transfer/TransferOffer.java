@@ -36,21 +36,21 @@ public record TransferOffer(
     }
   }
 
-  /** Returns new offers. Needed when a ticket has expired or an agent has stopped. */
+  /** Supplies an agent's address and fresh tickets. Called again when a ticket has expired or an agent has stopped. */
   @FunctionalInterface
   public interface Source {
-    /** Returns a new offer for the same disks. */
+    /** Fetches an agent's address and fresh tickets for the same disks. */
     TransferOffer fetch() throws IOException, InterruptedException;
 
-    /** Returns a stricter mode if the settings for the region of this offered snapshot need one. */
+    /** Returns the transfer mode to use: {@code wanted} if the settings of the snapshot's region allow it, and otherwise the region's mode. */
     default TransferMode limit(SnapshotId snapshot, TransferMode wanted) {
       return wanted;
     }
 
     /**
-     * Reports an offered snapshot as wrong.
+     * Reports that a snapshot is corrupt, so that the next {@link #fetch} selects another copy.
      *
-     * @throws CorruptDataException if no other copy is available for the next offer
+     * @throws CorruptDataException if no other copy is available
      */
     default void reject(SnapshotId snapshot, CorruptDataException problem)
         throws IOException, InterruptedException {
@@ -59,9 +59,9 @@ public record TransferOffer(
   }
 
   /**
-   * One disk of the offer.
+   * One disk to transfer, with the ticket that authorizes the transfer.
    *
-   * @param digest for a download: what the agent must send
+   * @param digest for a download: the digest that the received data must match
    * @param uploaded for an upload: the segments that the image already has
    */
   public record OfferedDisk(

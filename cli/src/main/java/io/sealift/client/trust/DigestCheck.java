@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ties the digest that a user names to the digests of the disks, against which readers check each
- * block. The head office states both, so neither may be believed alone.
+ * Verifies that an image's digest matches its disks' digests, against which readers check each block. Otherwise a compromised head office could pair a trusted image digest with other disks.
  */
 public final class DigestCheck {
   private DigestCheck() {}

@@ -37,9 +37,9 @@ public final class SigningKey {
   }
 
   /**
-   * Refuses a file that is no usable key, before any long work. Asks for no passphrase.
+   * Checks that the file is a usable SSH key, so that a bad key fails before a long import. Asks for no passphrase.
    *
-   * @param file the private key, or the public one if {@code ssh-agent} has the other
+   * @param file the private key, or the public one if {@code ssh-agent} holds the private key
    * @throws CommandFailure with {@code USAGE} for a missing, weak or unsupported key, or {@code
    *     REFUSED} if {@code ssh-keygen} is missing or fails
    */
@@ -74,7 +74,7 @@ public final class SigningKey {
   }
 
   /**
-   * Signs a statement. The caller must have computed its digest from the publisher's own disks.
+   * Signs a version's name, number, digest and boot facts. The caller must have computed the digest from the publisher's own disks.
    *
    * @throws CommandFailure with {@code REFUSED} if {@code ssh-keygen} fails, or {@code FAILED} if
    *     its signature does not verify
@@ -114,7 +114,7 @@ public final class SigningKey {
       throws IOException, InterruptedException, CommandFailure {
     Process process;
     try {
-      // The user's SSH_ASKPASS may take the passphrase from a variable.
+      // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the passphrase. Sealift's own secrets are always hidden.
       process =
           Subprocesses.builder(
                   command,
@@ -143,7 +143,7 @@ public final class SigningKey {
     try (OutputStream in = process.getOutputStream()) {
       in.write(input);
     } catch (IOException e) {
-      // The program has ended, and its own message says why.
+      // Ignore the broken pipe: ssh-keygen has exited, and the caller reports its error message.
     }
   }
 

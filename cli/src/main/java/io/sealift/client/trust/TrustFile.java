@@ -73,8 +73,8 @@ public record TrustFile(Path path, List<PublisherKey> keys) {
    * Refuses an image unless one of the keys has signed its name, number, digest and boot facts.
    * Readers then check the bytes against that digest.
    *
-   * @param typed the user's name for the image. The cluster could answer with another signed one
-   * @return the signer, in words
+   * @param typed the image name that the user typed; checked because the cluster could substitute another signed image
+   * @return the signer's name, or else the key's fingerprint
    * @throws UntrustedImageException if the image is not the named one, or no trusted key has signed
    *     it
    */

@@ -31,7 +31,7 @@ public final class BlockHashes {
   private final byte[] hashes;
 
   /**
-   * Creates a list. The caller must not use the array again.
+   * Creates the list of hashes for these blocks. The caller must not use the array again.
    *
    * @param hashes 32 bytes for each block, in ascending order of the blocks
    */

@@ -13,7 +13,7 @@ public final class BlockSet {
   private final int segment;
   private final BitSet numbers;
 
-  /** Copies the numbers, which count from the start of the segment. */
+  /** Creates a set from a copy of these block numbers, which count from the start of the segment. */
   public BlockSet(SnapshotGeometry geometry, int segment, BitSet numbers) {
     if (numbers.length() > geometry.blocksIn(segment)) {
       throw new IllegalArgumentException(
@@ -69,7 +69,7 @@ public final class BlockSet {
     return (BitSet) numbers.clone();
   }
 
-  /** The blocks as {@link BlockBitmap} writes them. */
+  /** Returns the block numbers as a hexadecimal bitmap, in the format of {@link BlockBitmap}. */
   public String bitmap() {
     return BlockBitmap.format(numbers, geometry.blocksIn(segment));
   }

@@ -33,8 +33,7 @@ public interface Disk extends AutoCloseable {
   int read(int segment, int block, byte[] into) throws FailureException;
 
   /**
-   * Like {@link #read}, but returns the block's {@linkplain BlockCompression frame}, as the disk
-   * keeps it.
+   * Reads a block in its stored, possibly {@linkplain BlockCompression compressed} form into the start of the array, and returns its stored length.
    *
    * @throws FailureException as {@link #read} does
    */
@@ -71,7 +70,7 @@ public interface Disk extends AutoCloseable {
   }
 
   /**
-   * Returns those of the wanted blocks that this disk may have at the same place.
+   * Returns the wanted blocks for which this disk may have the same data at the same offset. The caller must still check each block against its hash.
    *
    * @throws FailureException as {@link #read} does
    */

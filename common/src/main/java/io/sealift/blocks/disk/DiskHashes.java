@@ -25,7 +25,7 @@ import java.util.Optional;
  * can check the {@link BlockHashes} of any segment. Immutable.
  */
 public final class DiskHashes {
-  /** The longest result of {@link #encode} for the geometries of imports: 32 TiB, all with data. */
+  /** The maximum length of the encoded list, in bytes. It is enough for an imported disk of 32 TiB in which every segment holds data. */
   public static final int MAX_BYTES = 10 << 20;
 
   private static final byte[] LABEL = "sealift disk 1\n".getBytes(StandardCharsets.US_ASCII);
@@ -141,7 +141,7 @@ public final class DiskHashes {
   }
 
   /**
-   * Like {@link #dataBlocks()}, but without the segments that are equal in the older disk. If the
+   * Returns the data blocks of each segment that differs from the same segment of the older disk. If the
    * older disk has another size, all segments count as changed.
    */
   public List<BlockSet> changedSince(DiskHashes older) {
@@ -165,8 +165,7 @@ public final class DiskHashes {
   }
 
   /**
-   * Whether this disk has these blocks in their segment. False for a segment without data, and for
-   * the list of a disk of another size, because its segment may have another number of blocks.
+   * Whether the block hashes of one segment match this disk. False if the segment holds no data, or if the hashes come from a disk with another geometry.
    */
   public boolean contains(BlockHashes hashes) {
     return find(hashes.blocks().segment())

@@ -7,8 +7,7 @@ import java.util.BitSet;
 import java.util.stream.IntStream;
 
 /**
- * A raw disk in a file. Holes are not read at all, and blocks of zeros are read once. Of a block
- * with data, only the first bytes are read twice. If the disk is larger than its file, the rest is
+ * A raw disk in a file. Holes of a sparse file are never read. To find blocks of zeros cheaply, it probes the first 4 KiB of a block, and reads the rest only if those are zeros. If the disk is larger than its file, the rest is
  * zeros. Thread-safe if the file is.
  */
 public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) implements Disk {
@@ -31,7 +30,7 @@ public record FileDisk(FileDisk.SparseFile file, SnapshotGeometry geometry) impl
       return position;
     }
 
-    /** Returns the start of the first hole after this position of data, or any later position. */
+    /** Returns the offset at which the next hole starts, given an offset that holds data. An implementation may return a larger offset, so that the hole is read like data. */
     default long endOfData(long position) {
       return Long.MAX_VALUE;
     }

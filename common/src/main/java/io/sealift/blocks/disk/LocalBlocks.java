@@ -8,7 +8,7 @@ import io.sealift.model.FailureException;
  */
 public interface LocalBlocks {
   /**
-   * Returns those of the wanted blocks that may be here, at the same place.
+   * Returns the wanted blocks that may already exist locally, at the same disk offset.
    *
    * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code
    *     KEY_SERVICE_UNAVAILABLE}
@@ -16,7 +16,7 @@ public interface LocalBlocks {
   BlockSet candidates(BlockHashes wanted) throws FailureException;
 
   /**
-   * Reads the {@linkplain BlockCompression frame} of a candidate. Returns its length, or 0 if it
+   * Reads the {@linkplain BlockCompression frame} of a block that {@link #candidates} has returned. Returns its length, or 0 if it
    * cannot be read.
    *
    * @throws FailureException in an outage, with {@code STORE_UNAVAILABLE} or {@code

@@ -27,7 +27,7 @@ final class ContentAnchors {
 
   private static final long OFFSET_MASK = PageHasher.BYTES - 1;
 
-  /** 2^64 divided by the golden ratio. A product's upper bits depend on all bits of the factor. */
+  /** The multiplier for Fibonacci hashing: 2^64 divided by the golden ratio. The upper bits of the product depend on all bits of the input. */
   static final long MIXER = 0x9E37_79B9_7F4A_7C15L;
 
   private static final VarHandle LONGS =
@@ -52,7 +52,7 @@ final class ContentAnchors {
   }
 
   /**
-   * Like {@link #of}, but truncates the hash so that the anchor fits into {@link
+   * Returns the anchor of one page, with its hash truncated so that the anchor fits into {@link
    * PageHasher#PRINT_BYTES} bytes.
    */
   static long shortOf(PageHasher pages, byte[] plain, int length, int page) {
@@ -61,7 +61,7 @@ final class ContentAnchors {
         | offset(anchor);
   }
 
-  /** Returns a hash that is equal for equal bytes, wherever they are in their pages. */
+  /** Returns the anchor's lookup key. It omits the anchor's offset in the page, so that moved bytes keep the same key. */
   static long key(long anchor) {
     return (anchor >>> Long.bitCount(OFFSET_MASK)) * MIXER;
   }

@@ -22,7 +22,7 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(DeltaBase.class);
   private static final long NOWHERE = -1;
 
-  /** After this time, the disk is opened again, because its key may have been disabled. */
+  /** How often the older version's disk is reopened, to check that its key has not been disabled. */
   private static final long ALLOWED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private record OpenDisk(Disk disk, Opener opener) {}
@@ -34,14 +34,13 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
 
   private int skippedSegment = -1;
 
-  // The block that pages were last taken from, counted over the whole disk.
+  // The disk-wide number of the block that is cached in the array "held".
   private long heldBlock = NOWHERE;
   private byte[] held = {};
   private int heldLength;
 
   /**
-   * Opens the disk of an older version. Any thread may call it again, also to see whether that is
-   * still allowed.
+   * Opens the disk of an older version. It is called repeatedly, from any thread, to check that the disk may still be read.
    */
   @FunctionalInterface
   public interface Opener {
@@ -201,8 +200,7 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
   }
 
   /**
-   * Reads bytes from any position of the disk. Returns their number, which is smaller at the disk's
-   * end and at damage.
+   * Reads bytes from any position of the disk. Returns the number of bytes read, which is less than {@code length} if the disk ends or a block is damaged.
    */
   int read(long position, byte[] into, int offset, int length) throws FailureException {
     int done = 0;
@@ -218,7 +216,7 @@ public final class DeltaBase implements LocalBlocks, AutoCloseable {
     return done;
   }
 
-  /** Reads the block with this position of the disk, and returns the position in the block. */
+  /** Caches the block that contains this disk offset, and returns the offset within that block. */
   private int hold(long at) throws FailureException {
     SnapshotGeometry geometry = geometry();
     if (at / geometry.blockSizeBytes() != heldBlock) {

@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * whole block searchable, because files that were neighbours mostly stay neighbours. Immutable.
  */
 public final class DeltaBaseIndex {
-  /** Limits the total size of the blocks that one search indexes in full around its hits. */
+  /** If the index holds only a sample of the pages, a search also indexes every page of the blocks in which it found a match. This limits the total size of those blocks. */
   private static final int MAX_NEAR_BYTES = 64 << 20;
 
   /**
@@ -30,7 +30,7 @@ public final class DeltaBaseIndex {
   private final boolean omitsPages;
 
   /**
-   * Indexes a complete table, which must stay open.
+   * Builds the index from a fully filled table of fingerprints. The table must stay open while the index is used.
    *
    * @param maxBytes the most memory for the index
    * @throws FailureException if the table's file is unreadable or altered, or {@code stop} ends the
@@ -84,7 +84,7 @@ public final class DeltaBaseIndex {
   }
 
   /**
-   * The search for the pages of some blocks. Pages count over the whole disk. Confined to one
+   * Looks up pages of the older version by fingerprint or anchor, for one group of new blocks. Page numbers count from the start of the disk. Confined to one
    * thread.
    */
   final class Search {
@@ -97,7 +97,7 @@ public final class DeltaBaseIndex {
       Arrays.fill(cachedNumbers, -1);
     }
 
-    /** Returns {@link PageHasher#NONE} for a page that the older version lacks. */
+    /** Returns the fingerprint of a page of the older version, or {@link PageHasher#NONE} if that version lacks the page. */
     long fingerprint(long page) throws FailureException {
       return page < 0
           ? PageHasher.NONE
@@ -131,7 +131,7 @@ public final class DeltaBaseIndex {
     }
 
     /**
-     * If the index omits pages, indexes all pages of the blocks that contain these hits. Returns
+     * If the index holds only a sample of the pages, also indexes every page of the blocks that contain the pages found so far. Returns
      * false if the index was complete anyway.
      */
     boolean widen(long[] found) throws FailureException {

@@ -17,7 +17,7 @@ final class DeltaBaseReadBatch {
    */
   static final int DICTIONARY_START = 8;
 
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
   private record Read(PatchInstruction run, byte[] into, int offset) {}
 
   private final List<Read> reads = new ArrayList<>();
@@ -27,7 +27,7 @@ final class DeltaBaseReadBatch {
   }
 
   /**
-   * Returns the array that will hold the plan's dictionary, after {@link #DICTIONARY_START} zeros.
+   * Queues the reads of the old bytes that form a patch window's zstd dictionary. Returns the array that {@link #run} will fill with them, after {@link #DICTIONARY_START} zeros.
    */
   byte[] addDictionary(PatchWindowHeader plan, PatchBuffers buffers) {
     byte[] dictionary = buffers.dictionary.zeros(DICTIONARY_START + plan.dictionaryBytes());

@@ -43,7 +43,7 @@ public final class FingerprintExchange implements AutoCloseable {
   /** The longest answer that a sender may ask for, in bytes. */
   public static final int MAX_ANSWER_BYTES = 1 << 20;
 
-  /** The longest question, and the longest answer with an outline, in bytes. */
+  /** The maximum size of a request, and of a response that lists the older version's block checksums, in bytes. */
   public static final int MAX_OUTLINE_BYTES = 64 << 10;
 
   static final byte OUTLINE = 'O';
@@ -55,7 +55,7 @@ public final class FingerprintExchange implements AutoCloseable {
    */
   private static final int OLD_BYTES_PER_CHANGED = 16;
 
-  /** The newer disk's hashes of one segment that holds data. */
+  /** Supplies the block hashes of the disk that is being sent, one segment at a time. */
   @FunctionalInterface
   public interface NewerHashes {
     /**
@@ -196,11 +196,11 @@ public final class FingerprintExchange implements AutoCloseable {
     }
   }
 
-  /** One segment of an outline, with a 32-bit checksum for each block. */
+  /** The data blocks in one segment of the receiver's older version, with a 32-bit checksum of each block. */
   private record SegmentChecksums(BlockSet blocks, IntBuffer marks) {}
 
   /**
-   * Parses an outline. Segments must ascend, so a receiver cannot make the sender read one segment
+   * Parses the receiver's list of block checksums. Segments must ascend, so a receiver cannot make the sender read one segment
    * repeatedly.
    */
   private List<SegmentChecksums> readOutline(ByteBuffer in, SnapshotGeometry older)
@@ -240,7 +240,7 @@ public final class FingerprintExchange implements AutoCloseable {
   }
 
   /**
-   * Records the replaced and the equal blocks of a segment. The replaced blocks are capped, so a
+   * Records the replaced and the equal blocks of a segment. The amount of replaced blocks that is recorded has a limit, so a
    * receiver cannot exhaust the memory by claiming a large disk.
    */
   private void note(BlockSet replaced, BlockSet equal) {
@@ -303,7 +303,7 @@ public final class FingerprintExchange implements AutoCloseable {
     }
   }
 
-  /** Deletes the table. */
+  /** Deletes the temporary file with the received fingerprints. */
   @Override
   public void close() {
     table.ifPresent(FingerprintTable::close);

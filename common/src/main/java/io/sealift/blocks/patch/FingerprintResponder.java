@@ -19,12 +19,12 @@ import java.util.Optional;
  */
 public final class FingerprintResponder {
   /**
-   * The budget for responses is the data size divided by this number. An honest sender needs 1/256
+   * The total size of all responses is limited to about the older version's data size divided by this number. An honest sender needs 1/256
    * of the data size, even with the smallest blocks.
    */
   private static final int DATA_PER_ANSWER_BYTE = 128;
 
-  /** The minimum that a response costs of the budget, so that empty requests are limited too. */
+  /** Each response counts as at least this many bytes against the limit for all responses, so that a sender cannot repeat tiny requests endlessly. */
   private static final int LEAST_BYTES = 4096;
 
   private final DeltaBase older;
@@ -34,7 +34,8 @@ public final class FingerprintResponder {
   private long budget;
 
   /**
-   * @param reuse decides whether the sender gets anchors
+   * Creates a responder for one fingerprint exchange.
+ * @param reuse with {@code ANY_BYTES}, responses contain each page's anchor as well as its fingerprint
    */
   public FingerprintResponder(
       DeltaBase older, PageHasher pages, ReuseGranularity reuse, StopSignal stop) {

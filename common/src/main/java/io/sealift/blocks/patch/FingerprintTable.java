@@ -43,8 +43,7 @@ public final class FingerprintTable implements AutoCloseable {
   private final int printBytes;
 
   /**
-   * For each segment, the blocks in the file. None is written twice, because its number is its
-   * nonce.
+   * For each segment, the blocks that have fingerprints in the encrypted file. No block's entry is written twice, because the block number is the encryption nonce.
    */
   private final NavigableMap<Integer, BitSet> known = new TreeMap<>();
 
@@ -149,7 +148,7 @@ public final class FingerprintTable implements AutoCloseable {
   }
 
   /**
-   * Returns the fingerprints of a block, counted over the whole disk. Empty if the table lacks it.
+   * Returns the fingerprints of the block with this disk-wide number. Empty if the table lacks it.
    */
   synchronized byte[] read(long number) throws FailureException {
     long perSegment = geometry.segmentSizeBytes() / geometry.blockSizeBytes();

@@ -4,13 +4,12 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 
 /**
- * The fingerprints of the pages of one block, followed by their {@link ContentAnchors} if any bytes
- * may be reused. A table stores this form, and a receiver sends it.
+ * Encodes the page fingerprints of one block as bytes, for storing and sending. If a patch may also reuse parts of pages, the pages' {@link ContentAnchors} follow the fingerprints.
  */
 final class PageFingerprints {
   private PageFingerprints() {}
 
-  /** The length for one block of this disk, in bytes. */
+  /** Returns the encoded length of one block's fingerprints and anchors, in bytes. */
   static int length(SnapshotGeometry geometry, ReuseGranularity reuse) {
     return PageHasher.count(geometry.blockSizeBytes())
         * PageHasher.PRINT_BYTES

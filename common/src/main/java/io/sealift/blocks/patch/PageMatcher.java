@@ -29,7 +29,7 @@ final class PageMatcher {
   private final List<PatchInstruction> steps = new ArrayList<>();
 
   /**
-   * Searches the first {@code length} bytes.
+   * Searches the older version for the first {@code length} bytes of {@code plain}.
    *
    * @param places for each page, its number on the newer disk
    */
@@ -130,8 +130,7 @@ final class PageMatcher {
   }
 
   /**
-   * Adds pages that equal no old page. They may contain old pages at any offset, which the anchors
-   * find.
+   * Adds the patch instructions for a run of new pages that have no exact match. Anchors find old pages at unaligned offsets in the run; all other bytes are sent as new.
    */
   private void addGap(int firstPage, int endPage) throws FailureException {
     int done = firstPage * PageHasher.BYTES;
@@ -165,7 +164,7 @@ final class PageMatcher {
   }
 
   /**
-   * Whether the bytes at this offset are the old page that starts {@code shift} bytes further on.
+   * Whether the 4 KiB at this offset of the new data match the older version's page at the disk offset {@code offset + shift}.
    */
   private boolean isOldPage(int offset, long shift) throws FailureException {
     long fingerprint = older.pages().fingerprint(plain, length, offset);

@@ -12,12 +12,11 @@ import java.nio.ByteBuffer;
  * Reconstructs blocks from patch windows and the older version. The windows are untrusted, so the
  * caller must check each resulting block against its hash.
  *
- * @param reuse what the sender may use
+ * @param reuse whether a patch may copy any bytes of the older version, or only whole pages
  */
 public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal stop) {
   /**
-   * Returns an array of the buffers, which starts with the patch window's blocks, one after the
-   * other.
+   * Reconstructs the blocks of a patch window. Returns an array that belongs to {@code buffers}, with the blocks concatenated at its start.
    *
    * @throws MessageFormatException if the window is malformed, exceeds a limit, or uses more of the
    *     older version than its sender may
@@ -53,7 +52,7 @@ public record PatchApplier(DeltaBase older, ReuseGranularity reuse, StopSignal s
    * Decompresses the new bytes in a single call, so that zstd allocates no history buffer of a size
    * that the sender chooses.
    */
-  @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole unit.
+  @SuppressWarnings("ByteBufferBackingArray") // The buffer wraps the whole patch window.
   private static byte[] decompress(
       ByteBuffer frame, PatchWindowHeader plan, byte[] dictionary, PatchBuffers buffers)
       throws MessageFormatException {

@@ -38,8 +38,7 @@ public final class PatchBufferPool {
   }
 
   /**
-   * Returns a lender for the work with this stop signal. Buffers of hung work that was abandoned do
-   * not count against the limit.
+   * Returns the handle through which one transfer borrows buffers from this pool. If {@code stop} reports that the transfer hung and was abandoned, its buffers no longer count against the pool's limit.
    */
   public PatchBuffers.Lender lenderFor(StopSignal stop) {
     return work -> {
@@ -55,7 +54,7 @@ public final class PatchBufferPool {
   private PatchBuffers borrow(StopSignal stop) throws FailureException {
     enqueue();
     try {
-      // The signal may write to a connection, so it is checked without the lock.
+      // Check the stop signal without holding the pool's lock, because the check may send a keep-alive over the network.
       for (Optional<PatchBuffers> got = poll(stop); ; got = poll(stop)) {
         if (got.isPresent()) {
           return got.get();
@@ -78,7 +77,7 @@ public final class PatchBufferPool {
     notifyAll();
   }
 
-  @SuppressWarnings("WaitNotInLoop") // The caller loops.
+  @SuppressWarnings("WaitNotInLoop") // borrow() calls this method in a loop.
   private synchronized Optional<PatchBuffers> poll(StopSignal stop) throws InterruptedException {
     if (Thread.currentThread().equals(waiting.peek())
         && lent.values().stream().filter(user -> !user.isGivenUp()).count() < count) {

@@ -10,8 +10,7 @@ import java.util.List;
  */
 public final class PatchBuffers {
   /**
-   * The most memory for blocks of the usual size, in bytes: blocks, dictionary, new bytes and
-   * frame.
+   * The maximum total size of the four buffers with the default block size, in bytes. They hold the plain blocks, the zstd dictionary, and the new bytes before and after compression.
    */
   public static final int MAX_BYTES =
       PatchWindow.MAX_PLAIN_BYTES + PatchWindow.MAX_DICTIONARY_BYTES + (9 << 19);
@@ -21,7 +20,7 @@ public final class PatchBuffers {
   final Buffer fresh = new Buffer();
   final Buffer frame = new Buffer();
 
-  /** Lends buffers to one patch window after the other. */
+  /** Provides buffers for as long as it takes to encode or apply one patch window. */
   @FunctionalInterface
   public interface Lender {
     /**

@@ -19,15 +19,14 @@ import java.util.stream.LongStream;
  * Makes the patch windows for changed blocks of a disk. The same blocks and the same older version
  * always give the same windows. Confined to one thread, like its disks.
  *
- * @param pages empty without an older version. The windows are then only compressed
+ * @param pages the index of the older version's pages; empty without an older version. The windows are then only compressed
  * @param bytes the older version, if the sender has it. Its similar pages then serve as zstd's
  *     dictionary, so a file that has changed a little costs little
  */
 public record PatchEncoder(
     Disk newer, Optional<DeltaBaseIndex> pages, DeltaBase bytes, StopSignal stop) {
   /**
-   * The number of old pages on each side of a similar page that join the dictionary. Changes move
-   * the bytes of a file by a few pages.
+   * When an old page resembles a new one, this many old pages before and after it also go into the zstd dictionary, because edits shift a file's bytes by a few pages.
    */
   private static final int AROUND = 8;
 
@@ -128,7 +127,7 @@ public record PatchEncoder(
     return blocks;
   }
 
-  /** Returns the number on the disk of each page of the blocks. */
+  /** Returns the disk-wide page numbers of all pages in these blocks. */
   private static long[] places(BlockSet window) {
     return Arrays.stream(window.numbers())
         .mapToObj(
@@ -141,7 +140,7 @@ public record PatchEncoder(
         .toArray();
   }
 
-  /** Removes the instructions for the next bytes, and returns them. */
+  /** Removes and returns the first patch instructions of the queue that together produce this many bytes. Splits the last instruction if necessary. */
   private static List<PatchInstruction> take(Deque<PatchInstruction> steps, int bytes) {
     List<PatchInstruction> taken = new ArrayList<>();
     for (int left = bytes; left > 0; ) {
@@ -166,7 +165,7 @@ public record PatchEncoder(
       if (steps.get(i).from() != PatchInstruction.NEW) {
         continue;
       }
-      // Changes are rarely page-aligned, so add the old pages next to the neighbouring copies.
+      // Add the old pages that adjoin the ranges copied before and after these new bytes. Changes are rarely page-aligned, so those pages probably match in part.
       if (i > 0 && steps.get(i - 1).isCopy()) {
         near.add((steps.get(i - 1).from() + steps.get(i - 1).length()) / PageHasher.BYTES);
       }

@@ -6,12 +6,12 @@ import java.util.List;
  * One instruction of a patch: copy bytes from the older version, write zeros, or insert new bytes.
  *
  * @param length in bytes, at least 1
- * @param from their position in the older version, or {@link #ZEROS}, or {@link #NEW}
+ * @param from the offset of the bytes in the older version, or {@link #ZEROS}, or {@link #NEW}
  */
 record PatchInstruction(int length, long from) {
   static final long ZEROS = -1;
 
-  /** The bytes are in the patch window's zstd frame. */
+  /** The value of {@code from} for new bytes, which are in the patch window's zstd frame. */
   static final long NEW = -2;
 
   boolean isCopy() {

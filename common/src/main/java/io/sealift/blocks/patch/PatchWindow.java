@@ -12,12 +12,12 @@ import java.util.Arrays;
  *
  * @param blocks the blocks that it produces
  */
-@SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+@SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
 public record PatchWindow(BlockSet blocks, byte[] bytes) {
   /** The most plain bytes in the blocks of a patch window: 16 usual blocks. */
   public static final int MAX_PLAIN_BYTES = 8 << 20;
 
-  /** The most old bytes in a patch window's dictionary. */
+  /** The maximum number of bytes of the older version that a patch window may use as its zstd dictionary. */
   static final int MAX_DICTIONARY_BYTES = 6 << 20;
 
   /**

@@ -38,20 +38,20 @@ final class PatchWindowBuilder {
   private final List<PatchInstruction> steps = new ArrayList<>();
   private final NavigableSet<Long> dictionary = new TreeSet<>();
 
-  /** The new bytes, as runs of the encoder's buffer. */
+  /** The ranges of the encoder's input buffer that were not found in the older version, and so must be sent. */
   private final List<PatchInstruction> fresh = new ArrayList<>();
 
   private int newBytes;
 
   /**
-   * One block of the encoder's buffer.
+   * A block to add to the patch window, with the instructions that produce it.
    *
-   * @param start its position in the buffer
+   * @param start the block's offset in the encoder's input buffer
    * @param near old pages that resemble its new bytes
    */
   record Block(int number, int start, List<PatchInstruction> steps, Set<Long> near) {}
 
-  /** Whether the block fits. The first one always does. */
+  /** Whether the block can be added without exceeding the patch window's size limits. An empty window accepts any block. */
   boolean hasRoomFor(Block block, SnapshotGeometry geometry) {
     long morePages = block.near().stream().filter(page -> !dictionary.contains(page)).count();
     return blocks.isEmpty()
@@ -83,10 +83,10 @@ final class PatchWindowBuilder {
   }
 
   /**
-   * Returns the patch window's bytes.
+   * Compresses the new bytes, and returns the encoded patch window.
    *
-   * @param plain the encoder's buffer
-   * @param isFast whether time matters more than bytes
+   * @param plain the plain bytes of the blocks
+   * @param isFast whether to use a faster zstd level, which compresses less
    */
   byte[] compress(
       byte[] plain, DeltaBase older, boolean isFast, PatchBuffers buffers, StopSignal stop)

@@ -44,7 +44,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
     return dictionary.stream().mapToInt(PatchInstruction::length).sum();
   }
 
-  /** Returns the bytes of a patch window with the first {@code length} bytes of this frame. */
+  /** Encodes a whole patch window: this header, the first {@code length} bytes of the zstd frame, and padding. */
   byte[] encode(byte[] frame, int length) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     write(out, dictionary.size());
@@ -79,8 +79,8 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   }
 
   /**
-   * Reads the plan for these blocks, and sets the buffer's position and limit to the zstd frame.
-   * Refuses plans with which a hostile sender could exhaust memory or time, or probe the older
+   * Parses the header of a patch window for these blocks, and sets the buffer's position and limit to the zstd frame.
+   * Refuses headers with which a hostile sender could exhaust memory or time, or probe the older
    * version more finely than {@code reuse} allows.
    */
   static PatchWindowHeader decode(ByteBuffer in, BlockSet blocks, ReuseGranularity reuse)
@@ -140,8 +140,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
   }
 
   /**
-   * Whether the plan copies only whole, aligned pages, and has no dictionary. The destination must
-   * be aligned too, because a page across two blocks could be probed in parts.
+   * Whether the patch window copies only whole, aligned pages, and has no zstd dictionary. The destination must be aligned too: by splitting an old page across two blocks, a hostile sender could guess its content piece by piece.
    */
   private boolean usesWholePages() {
     int at = 0;

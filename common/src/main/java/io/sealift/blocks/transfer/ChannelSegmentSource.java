@@ -56,7 +56,7 @@ public final class ChannelSegmentSource implements SegmentSource {
    * of the older version, and may use any of its bytes, so it must be allowed to read that version
    * anyway.
    *
-   * @param applying is checked while the lender's buffers are in use
+   * @param applying the stop signal to check while a patch window is applied
    * @throws FailureException with {@code UNSUPPORTED} if the sender violates the protocol, or with
    *     {@code TRANSFER_CORRUPT} if a message was altered
    */
@@ -89,7 +89,7 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   /**
-   * Answers the sender's questions until its next patch window arrives. Empty after the last one.
+   * Answers the sender's requests for fingerprints until its next patch window arrives. Empty after the last one.
    */
   private Optional<PatchWindow> nextUnit(FingerprintResponder answers)
       throws FailureException, MessageFormatException {
@@ -142,8 +142,7 @@ public final class ChannelSegmentSource implements SegmentSource {
   }
 
   /**
-   * Meters a block before it is written, because the writer saves the byte count with the block,
-   * for a later attempt.
+   * Wraps the reader so that a block's transferred bytes are counted before the block is written. The order matters, because the writer saves the count with the block, for an attempt that resumes the transfer.
    */
   private CheckedBlock.FrameReader counted(CheckedBlock.FrameReader frame) {
     return into -> {

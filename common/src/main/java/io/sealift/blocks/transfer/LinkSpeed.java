@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LinkSpeed {
   /**
-   * The slowest link that gets no patch, in bytes per second and connection. A core opens,
-   * compresses and seals about four times as much.
+   * The link speed from which whole blocks are sent instead of a patch, in bytes per second and connection. One CPU core decrypts, compresses and encrypts about four times as fast.
    */
   public static final long FAST = 32_000_000;
 
@@ -19,8 +18,7 @@ public final class LinkSpeed {
   private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
-   * After this time, a fast link is measured again. A slow one is not, because that costs whole
-   * blocks.
+   * After this time, a fast link is measured again. A slow link is not, because measuring requires sending whole blocks instead of a patch.
    */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -71,9 +69,9 @@ public final class LinkSpeed {
 
   /** How blocks cross a link. */
   public enum SendMode {
-    /** Whole blocks, as the sender keeps them. */
+    /** Blocks are sent whole, in the form in which the sender stores them. */
     UNCHANGED,
-    /** As the windows of a patch. */
+    /** Blocks are sent as a patch against an older version. */
     PATCH,
     /** Not decided yet: the receiver must first measure the link with some whole blocks. */
     UNKNOWN

@@ -18,16 +18,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A request for some blocks in a read session, and the format of its answer. It is a {@code GET} at
- * the block port. Its proof and the key of its answer are derived from the session's key and the
- * request. The answer is the segment's {@link BlockHashes}, and one message for each block. So a
- * reader needs to keep only the {@link DiskHashes}.
+ * A client's HTTP {@code GET} for some blocks of one segment, sent to an agent's block port. The {@code Authorization} header and the response's encryption key are derived from the request and the key of the client's read session. The response has the segment's {@link BlockHashes} and then the blocks, so the client needs to keep only the {@link DiskHashes}.
  *
- * @param number from 1. An agent accepts each number once, so no key is used twice
+ * @param number the request's sequence number in its session, from 1. An agent accepts each number once, so no key is used twice
  * @param bitmap a {@link BlockSet#bitmap} of up to {@link #MAX_BYTES}, or of one block
  */
 public record ReadRequest(String sessionId, long number, int segment, String bitmap) {
-  /** Start of the paths at both ports. */
+  /** The URL path prefix of read sessions, at both the control port and the block port of an agent. */
   public static final String PREFIX = "/v1/reads/";
 
   /** The most plain bytes in one request, unless a single block has more. */
@@ -71,7 +68,7 @@ public record ReadRequest(String sessionId, long number, int segment, String bit
   }
 
   /**
-   * Sends the blocks of this disk. A damaged block fails after those before it were sent.
+   * Sends the requested blocks from this disk. If a block is damaged, the blocks before it are still sent, and then the call fails.
    *
    * @throws FailureException with {@code UNSUPPORTED} if the request names invalid blocks, too
    *     many, or blocks without data

@@ -43,7 +43,7 @@ public final class SealedChannel implements AutoCloseable {
   /** How long the other side may work between two messages. */
   private static final Duration MAX_WORK = Duration.ofMinutes(15);
 
-  /** The bytes of a connection. Each call fails if the connection is broken or silent. */
+  /** Reads and writes the raw bytes of the underlying connection. Each call fails if the connection is broken or silent. */
   public interface ByteTransport {
     /**
      * Sends the buffer up to its position. The caller must not change the buffer until the next
@@ -62,7 +62,7 @@ public final class SealedChannel implements AutoCloseable {
     void read(byte[] into, int length, StopSignal waiting) throws FailureException;
 
     /**
-     * Whether a refusal may have arrived. Never waits.
+     * Whether the peer has sent bytes that are not read yet, such as a refusal of the transfer. Never blocks.
      *
      * @throws FailureException if the connection is broken
      */
@@ -75,7 +75,7 @@ public final class SealedChannel implements AutoCloseable {
     BLOCK_LIST(1),
     /** The receiver requests the blocks in a bitmap. Each block follows as one message. */
     WANT_BLOCKS(2),
-    /** A block, which is compressed if it is shorter than its place on the disk. */
+    /** One block. The message is compressed if it is shorter than the block's plain length. */
     BLOCK(3),
     /** The receiver requests a patch for the blocks in a bitmap. The patch may omit some blocks. */
     WANT_UNITS(4),
@@ -85,7 +85,7 @@ public final class SealedChannel implements AutoCloseable {
     DONE(6),
     /** The agent's last message: an HTTP status (2 bytes) and the reason. */
     REFUSAL(7),
-    /** The other side is still working. */
+    /** A keep-alive: its sender is still working, so the peer must keep waiting. */
     WAIT(8),
     /**
      * A request of the {@link FingerprintExchange}, which the sender completes before it sends a
@@ -103,10 +103,10 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  @SuppressWarnings("ArrayRecordComponent") // Safe: equals and hashCode are never called.
   record Message(Kind kind, byte[] bytes) {}
 
-  /** A frame that has arrived in {@link #arrived}, and is not opened yet. */
+  /** Describes a received message that is still encrypted, in the buffer {@link #arrived}. */
   private record Frame(Kind kind, int length, long nanos) {}
 
   private final ByteTransport wire;
@@ -118,11 +118,11 @@ public final class SealedChannel implements AutoCloseable {
   private long awaitedNanos;
   private long lastSentNanos = System.nanoTime();
 
-  // Two buffers take turns: one is filled while the wire sends the other one.
+  // Double buffering: one array is filled while the connection sends the other.
   private byte[] filled = {};
   private byte[] sending = {};
 
-  /** Closing the channel closes the cipher, but not the wire. */
+  /** Creates a channel. Closing it closes the cipher, but not the underlying connection. */
   public SealedChannel(ByteTransport wire, TransferCipher cipher, StopSignal stop) {
     this(wire, cipher, stop, MAX_WORK);
   }
@@ -179,7 +179,7 @@ public final class SealedChannel implements AutoCloseable {
   }
 
   /**
-   * Tells the sender how many plain bytes of the segment an interruption would no longer lose.
+   * Tells the sender how many plain bytes of the segment are stored, and need not be sent again after an interruption.
    *
    * @throws FailureException if the connection breaks or times out
    */
@@ -216,7 +216,7 @@ public final class SealedChannel implements AutoCloseable {
     return message;
   }
 
-  /** Receives the list that starts each transfer. */
+  /** Receives the segment's block hashes, which are the first message of each transfer. */
   BlockHashes receiveHashes(SnapshotGeometry geometry, int segment) throws FailureException {
     try {
       return BlockHashes.decode(geometry, segment, receive(Kind.BLOCK_LIST, 0));
@@ -276,7 +276,7 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** Handles the messages that may arrive at any time. */
+  /** Consumes a keep-alive or progress message, and returns true. Throws if the message is a refusal, and returns false for all other kinds. */
   private boolean isWait(Frame frame) throws FailureException {
     if (frame.kind() != Kind.WAIT && frame.kind() != Kind.STORED && frame.kind() != Kind.REFUSAL) {
       return false;
@@ -339,7 +339,7 @@ public final class SealedChannel implements AutoCloseable {
     }
   }
 
-  /** A stop signal for long work between two messages. It tells the other side to keep waiting. */
+  /** Returns a stop signal for long work between two messages. Checking it also sends keep-alives, so that the peer does not time out. */
   public StopSignal whileWorking() {
     return () -> {
       stop.check();

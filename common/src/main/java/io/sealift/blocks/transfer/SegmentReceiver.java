@@ -114,9 +114,7 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Fetches blocks until about the size of one has crossed the link, because a short frame that
-   * arrives at once says nothing. Stops earlier if the time has already been too long for a whole
-   * block. Empty if the segment has too little left.
+   * Measures the link's speed by fetching missing blocks. Continues until about one block size has been transferred, because a highly compressed block is too small to time, or until the link is clearly slow. Empty if too few blocks are missing for a measurement.
    */
   private Optional<LinkSpeed.Sample> measure(SegmentSource source) throws FailureException {
     long blockBytes = blocks.geometry().blockSizeBytes();
@@ -132,7 +130,7 @@ public final class SegmentReceiver {
   }
 
   /**
-   * Writes the missing blocks of a patch window, as far as they match. Returns whether none of its
+   * Applies a patch window, and writes the resulting blocks that are still missing and match their hashes. Returns whether none of its
    * blocks is missing now.
    *
    * @throws FailureException if the writer fails, the work is stopped, or the store or key service

@@ -25,7 +25,7 @@ public final class UploadPatchSender implements AutoCloseable {
   private final PatchBufferPool pool;
   private final long indexBytes;
 
-  /** Guards the survey and its result. */
+  /** Guards the fingerprint exchange, and the index that is built from its result. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private Optional<DeltaBaseIndex> older = Optional.empty();
@@ -44,7 +44,7 @@ public final class UploadPatchSender implements AutoCloseable {
     this.indexBytes = indexBytes;
   }
 
-  /** Sends the patch windows for these blocks, and an empty one as their end. */
+  /** Sends the patch windows for these blocks, and then an empty message that marks the end of the patch. */
   void send(Disk disk, BlockSet wanted, SealedChannel channel, SegmentSender.Meter meter)
       throws FailureException, MessageFormatException {
     StopSignal working = channel.whileWorking();

@@ -27,7 +27,7 @@ public record DiskSketch(long pages, String samples) {
     }
   }
 
-  /** Returns the sketch with the lowest digits of each sample. */
+  /** Creates a sketch that keeps the lowest 24 bits of each MinHash value in {@code samples}. */
   public static DiskSketch of(long pages, long[] samples) {
     return new DiskSketch(
         pages,
@@ -36,7 +36,7 @@ public record DiskSketch(long pages, String samples) {
             .collect(Collectors.joining()));
   }
 
-  /** Returns the sketch for a disk that has at most this number of pages with data. */
+  /** Returns a copy of this sketch with its page count capped at {@code dataPages}. */
   public DiskSketch atMost(long dataPages) {
     return new DiskSketch(Math.min(pages, dataPages), samples);
   }

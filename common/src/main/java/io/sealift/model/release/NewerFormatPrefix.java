@@ -3,7 +3,7 @@ package io.sealift.model.release;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Recognizes a token, digest or statement with a higher number in its prefix, as {@code sl2-}. */
+/** Recognizes text, such as a token or digest, that a newer release has written: its prefix has a higher format version, for example {@code sl2-} instead of {@code sl1-}. */
 public final class NewerFormatPrefix {
   private NewerFormatPrefix() {}
 

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Only a newer release can use a message or a file. This is no damage and no attack, so nothing may
- * repair, replace or delete the data. The message follows the data's name: "needs Sealift 0.2.0,
+ * Thrown when only a newer release of Sealift can use a message or a file. This is no damage and no attack, so nothing may
+ * repair, replace or delete the data. The exception's text is meant to be appended to the name of the data: "needs Sealift 0.2.0,
  * not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
@@ -16,7 +16,8 @@ public final class NewerReleaseException extends IOException {
 
   private final transient Optional<ReleaseNumber> needed;
 
-  /** Takes the oldest release that can use the data, if the data names it. */
+  /** Creates the exception.
+ * @param needed the oldest Sealift release that can read the data; empty if the data does not state it */
   public NewerReleaseException(Optional<ReleaseNumber> needed) {
     super(
         needed.map("needs Sealift %s, not "::formatted).orElse("needs a newer Sealift than ")

@@ -8,8 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The HTTP header in which clients and servers name their release, so that a later release can send
  * only what its peer reads. A server answers with it only if the request has it, which keeps the
- * release out of the lists of port scanners. Anybody can claim any release, so the header may
- * change the words of a refusal, but no check.
+ * release out of the lists of port scanners. Anybody can claim any release, so the header may affect the wording of an error, but never whether a request is accepted.
  */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
@@ -30,7 +29,7 @@ public final class ReleaseHeader {
         .filter(peer -> peer.isNewerThan(ProgramRelease.CURRENT.version()));
   }
 
-  /** Returns the words that follow a refusal, if a server does not understand a newer client. */
+  /** Returns a hint to upgrade the server, for appending to an error message. Empty unless the header's value shows that the client runs a newer release. */
   public static Optional<String> advice(String server, @Nullable String value) {
     return newer(value)
         .map(

@@ -19,7 +19,7 @@ public record DialRoute(
     return new DialRoute(endpoint, proxy, Optional.empty());
   }
 
-  /** Dials another port of the same machine, and no other machine. */
+  /** Returns a dialer for another port, restricted to this route's IP address and proxy. */
   public Dialer toPort(int port) {
     return new Dialer(List.of(new DialRoute(new Endpoint(endpoint.host(), port), proxy, address)));
   }

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * Finds the cause of a failed connection if its error would wrongly blame the server. A result is
+ * Diagnoses network faults that look like a server failure, such as lost large packets or a wrong machine at the address. A result is
  * cached, because many workers fail together, and then retry. Thread-safe.
  */
 public final class PathFaultDetector {

@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The ports of Sealift. Each has a harmless request whose answer fills more than one packet. */
+/** The kinds of port that Sealift listens on. Each kind has a harmless probe request with a response of several packets, which tests the network path. */
 public enum PortKind {
   API,
   KAFKA,
@@ -84,7 +84,7 @@ public enum PortKind {
             : "it says " + shown(text.toString()));
   }
 
-  /** Asks for topics by ids that do not exist, which needs no access rule. */
+  /** Probes Kafka with a metadata request for topic ids that do not exist, which needs no ACL. */
   private static Optional<String> askKafka(Socket socket, boolean isLarge) throws IOException {
     int topics = isLarge ? UNKNOWN_TOPICS : 1;
     ByteBuffer request = ByteBuffer.allocate(19 + 18 * topics);

@@ -19,7 +19,7 @@ public final class Proxies {
   /** Connects directly. */
   public static final Proxies NONE = new Proxies(Map.of());
 
-  /** The reason for status 407. */
+  /** The error message for HTTP status 407 (Proxy Authentication Required). */
   public static final String REFUSED =
       "the proxy refuses access; check the user and password in HTTPS_PROXY or HTTP_PROXY";
 

@@ -42,7 +42,7 @@ public final class BlockConnection implements AutoCloseable {
   /** Limits one write, because the JDK copies the whole buffer even if the socket takes little. */
   private static final int MAX_WRITE_BYTES = 256 << 10;
 
-  /** How often arriving bytes extend the wait of one write: 15 minutes, at one message in 5 s. */
+  /** How many keep-alives of the peer may extend one write's timeout: 15 minutes at one per 5 s. */
   private static final int MAX_SIGNS_OF_LIFE = 180;
 
   /** How long to wait for a connection, and for the next byte in either direction. */
@@ -60,7 +60,7 @@ public final class BlockConnection implements AutoCloseable {
   private boolean answered;
   private boolean broken;
 
-  /** The rest of the response's body, or of its current chunk. */
+  /** The number of unread bytes of the response's body, or of its current chunk. */
   private long bodyBytes;
 
   private boolean chunked;
@@ -94,8 +94,6 @@ public final class BlockConnection implements AutoCloseable {
    * Connects to a block port.
    *
    * @throws FailureException with {@code SOURCE_UNREACHABLE}, or with the stop signal's code
-   *     Connects to a block port through its dialer.
-   * @throws FailureException with {@code SOURCE_UNREACHABLE} if connecting fails
    */
   public static BlockConnection open(Dialer port, Timeouts timeouts, StopSignal stop)
       throws FailureException {
@@ -115,7 +113,7 @@ public final class BlockConnection implements AutoCloseable {
     return roundTripNanos;
   }
 
-  /** Whether the connection broke before any answer to the last request, as an idle one does. */
+  /** Whether the connection broke before the response began, as if the server closed it as idle. */
   public boolean wasStale() {
     return broken && !answered;
   }
@@ -310,7 +308,7 @@ public final class BlockConnection implements AutoCloseable {
    * @throws FailureException with {@code SOURCE_UNREACHABLE} if the connection is broken
    */
   public boolean hasInput() throws FailureException {
-    // The line end after a chunk is no sign of another chunk.
+    // Do not count the CRLF that ends the previous chunk as new input.
     int framing = inChunk && bodyBytes == 0 ? LINE_END.length() : 0;
     if (arrived.remaining() > framing) {
       return true;

@@ -17,7 +17,7 @@ import java.net.SocketImpl;
  * One request uses it at a time, but any thread may close it.
  */
 final class DialedSocket extends Socket {
-  /** OkHttp buffers the size line of a chunk without a limit, so a server could fill the memory. */
+  /** The most bytes that OkHttp may read without delivering body data. It buffers a chunk's size line without a limit, so a server could otherwise exhaust the memory. */
   private static final int MAX_FRAMING_BYTES = 256 << 10;
 
   final DialedConnection dialed;
@@ -37,7 +37,7 @@ final class DialedSocket extends Socket {
     resetFramingLimit();
   }
 
-  /** Must be called whenever OkHttp has delivered bytes of the body. */
+  /** Resets the count of bytes read without body data. Call it whenever OkHttp delivers body bytes. */
   void resetFramingLimit() {
     framingBytes = 0;
   }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * server has then most likely closed it as idle. Confined to one thread.
  */
 public final class HttpCall implements AutoCloseable {
-  /** How many times its timeout a short answer may take, so that a trickle of bytes ends, too. */
+  /** The deadline for reading a whole response body, as a multiple of the read timeout. */
   private static final int MAX_ROUNDS = 15;
 
   /** A download that gets fewer bytes within its timeout has stalled. */
@@ -78,7 +78,7 @@ public final class HttpCall implements AutoCloseable {
     return this;
   }
 
-  /** Limits the time for TCP alone, which a busy machine does not prolong. */
+  /** Sets the timeout for the TCP connect alone, without the name lookup and TLS. */
   public HttpCall reachingWithin(Duration limit) {
     reach = limit;
     return this;
@@ -183,7 +183,7 @@ public final class HttpCall implements AutoCloseable {
   }
 
   private Request.Builder request(byte[] body) throws IOException {
-    // Only a forwarding proxy sees the URL's host. OkHttp would refuse an IPv6 address with a zone.
+    // Use a dummy host unless a proxy needs the real one: OkHttp refuses IPv6 addresses with zones.
     String host = target.forwarder().isPresent() ? Urls.hostHeader(url) : "0.0.0.0";
     String query = url.getRawQuery() == null ? "" : "?" + url.getRawQuery();
     boolean hasBody = body.length > 0 || method.equals("POST");
@@ -248,14 +248,14 @@ public final class HttpCall implements AutoCloseable {
       Response head = chain.proceed(chain.request());
       requireClearFraming(head);
       response = head;
-      // Hides the status, because OkHttp repeats even a POST after a 503 with "Retry-After: 0".
+      // Report status 200 to OkHttp, which would retry even a POST on a 503 with "Retry-After: 0".
       return head.newBuilder().code(HttpURLConnection.HTTP_OK).build();
-    } catch (IOException | IllegalStateException e) { // The latter is for a negative status.
+    } catch (IOException | IllegalStateException e) { // OkHttp's error for a negative status.
       throw chosen.explain(e);
     }
   }
 
-  /** OkHttp would guess where such a body ends, so a download could get wrong bytes. */
+  /** Rejects a response with an ambiguous body length, where OkHttp would guess and may be wrong. */
   private static void requireClearFraming(Response head) throws IOException {
     Set<String> encodings = Set.copyOf(head.headers("Transfer-Encoding"));
     if (encodings.size() > 1 || Set.copyOf(head.headers("Content-Length")).size() > 1) {
@@ -314,7 +314,7 @@ public final class HttpCall implements AutoCloseable {
     }
   }
 
-  /** Runs a step with a deadline. The socket's timeout limits neither a trickle nor the sending. */
+  /** Runs a step with a deadline. The socket's read timeout does not limit writes, or a response that arrives byte by byte. */
   private <T> T within(Duration limit, Blocking<T> step) throws IOException {
     if (!hasDeadlines) {
       return step.run();
@@ -349,7 +349,7 @@ public final class HttpCall implements AutoCloseable {
         "nothing has moved for " + (seconds > 0 ? time : timeout.toMillis() + " ms"), cause);
   }
 
-  /** An interrupt closes the socket's channel, so it first shows as a failed read or write. */
+  /** Returns the I/O failure, or throws if its real cause is an interrupt that closed the socket. */
   private static IOException unlessInterrupted(IOException failure) throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();

@@ -49,12 +49,12 @@ public record HttpTarget(
     return new HttpTarget(dialer, Optional.of(stricter), forwarder, poolKey);
   }
 
-  /** Also tries this machine, if TLS can tell whether it is the server. */
+  /** Returns a target that also tries the loopback address. Without TLS, returns this target unchanged, because the server's identity could not be verified. */
   public HttpTarget orThisMachine() {
     return trust.isPresent() ? new HttpTarget(dialer.orThisMachine(), trust.get()) : this;
   }
 
-  /** Loaded at the first use, because that takes 70 ms. */
+  /** Lazy holder of the system's trust store, which takes 70 ms to load. */
   private static final class SystemTrust {
     static final SSLSocketFactory SOCKETS =
         SystemTrustStore.ofProcess().context().getSocketFactory();

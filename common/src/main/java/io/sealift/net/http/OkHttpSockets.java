@@ -17,8 +17,7 @@ import okhttp3.Dns;
 import okhttp3.OkHttpClient;
 
 /**
- * Makes OkHttp use the connections of a {@link Dialer}, because in OkHttp's own Happy Eyeballs an
- * address wins before TLS. The dialer does the name lookup, the proxy's tunnel and TLS. So OkHttp
+ * Makes OkHttp use the connections of a {@link Dialer}, because in OkHttp's own Happy Eyeballs an address is chosen before TLS has verified the server. The dialer does the name lookup, the proxy's tunnel and TLS. So OkHttp
  * sees only plain HTTP, and all its URLs begin with {@code http://}.
  */
 final class OkHttpSockets extends SocketFactory {
@@ -30,7 +29,7 @@ final class OkHttpSockets extends SocketFactory {
 
   private static final OkHttpClient SHARED =
       new OkHttpClient.Builder()
-          // The idle time is so short that no router forgets a connection meanwhile.
+          // Close idle connections after 5 s, before a NAT router can silently drop them.
           .connectionPool(new ConnectionPool(64, 5, TimeUnit.SECONDS))
           .connectionSpecs(List.of(ConnectionSpec.CLEARTEXT))
           .proxy(Proxy.NO_PROXY)
@@ -46,7 +45,7 @@ final class OkHttpSockets extends SocketFactory {
     T run() throws IOException;
   }
 
-  /** Looks up nothing. OkHttp shares a connection only between clients with an equal resolver. */
+  /** A dummy DNS resolver that partitions the connection pool by key: OkHttp shares a connection only between clients with equal resolvers. */
   private record PoolPartition(Object key) implements Dns {
     @Override
     public List<InetAddress> lookup(String host) {

@@ -13,7 +13,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * One TLS client for each agent's certificate, because a TLS context trusts exactly one. Restarted
+ * A cache of TLS clients for agents' control ports. Each client trusts only one agent's certificate. Restarted
  * agents have new certificates, so rarely used clients are removed. Safe for use by many threads.
  */
 public final class PinnedClients {

@@ -37,7 +37,7 @@ final class AccessRules {
   /**
    * Returns the rules of all roles.
    *
-   * @param users of the regions that get access
+   * @param users the Kafka principal of each region that gets access
    */
   static Set<AclBinding> of(Collection<RegionId> regions, Map<RegionId, String> users) {
     AccessRules access = new AccessRules();
@@ -58,7 +58,7 @@ final class AccessRules {
     return Set.copyOf(access.rules);
   }
 
-  /** Whether coordinators need this rule while some account has a producer. */
+  /** Whether this ACL lets coordinators write to a topic that accounts' Kafka clients read. */
   static boolean answersProducers(AclBinding rule) {
     String topic = rule.pattern().name();
     return rule.entry().principal().equals(user(Principals.COORDINATOR))
@@ -83,9 +83,7 @@ final class AccessRules {
     return "User:" + principal;
   }
 
-  // Only a region's agents may write its topics, so a record proves its region. No agent reads a
-  // topic that another region writes, so no site can make another one download anything. The first
-  // member of a share group sets the group's start and lock time.
+  // Adds the ACLs of a region's agents. Only they may write the region's topics, so a record's topic proves its origin. They read no topic that another region writes, so no site can flood another. They may configure their share group, because its first member sets the start offset and the lock duration.
   private void agent(RegionId region, String agent) {
     topics(
         agent,
@@ -125,7 +123,7 @@ final class AccessRules {
         ResourceType.TRANSACTIONAL_ID,
         Topics.JOURNAL_TRANSACTIONAL_ID,
         AclOperation.WRITE);
-    // To read the free space on the brokers' disks, and their limits for share groups.
+    // Let coordinators read the free space on the brokers' disks, and their limits for share groups.
     for (AclOperation operation : List.of(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS)) {
       allow(coordinator, ResourceType.CLUSTER, Resource.CLUSTER_NAME, operation);
     }
@@ -134,7 +132,7 @@ final class AccessRules {
       topics(coordinator, AclOperation.WRITE, Topics.copyTasks(region), Topics.views(region));
       allow(coordinator, ResourceType.GROUP, Topics.agentGroup(region), AclOperation.DESCRIBE);
     }
-    // Each start checks the configuration of the topics.
+    // Let coordinators read the topics' configuration, which they check at each start.
     TopicDescription.all(regions, (short) 1)
         .forEach(topic -> topics(coordinator, AclOperation.DESCRIBE_CONFIGS, topic.name()));
   }

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The Kafka clients of accounts.
+ * The accounts and principals that may send copy requests directly through Kafka.
  *
  * @param accounts those that have a topic for their events
  * @param users the account of each principal that has access now

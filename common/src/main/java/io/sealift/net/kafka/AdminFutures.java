@@ -16,7 +16,7 @@ public final class AdminFutures {
    * Waits for the answer and returns it.
    *
    * @throws KafkaException if Kafka refuses or does not answer
-   * @throws InterruptedException even if the answer is there: a closing role fails its own calls
+   * @throws InterruptedException if the thread is interrupted, even if the future is complete, because a shutdown may be what failed the call
    */
   public static <T> T await(KafkaFuture<T> future) throws InterruptedException {
     if (Thread.interrupted()) {

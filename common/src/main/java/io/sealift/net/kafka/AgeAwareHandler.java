@@ -6,7 +6,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** A handler that needs to know how old its records are. See {@link RecordAge}. */
+/** The base of Kafka record handlers that need to know how long ago each record was written. */
 public abstract class AgeAwareHandler implements RecordHandler {
   private final RecordAge age;
 

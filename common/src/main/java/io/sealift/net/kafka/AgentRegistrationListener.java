@@ -57,7 +57,7 @@ public final class AgentRegistrationListener extends AgeAwareHandler {
       }
       observer.accept(message, at);
     } catch (MessageFormatException e) {
-      // The engine reads the same record, and warns if it is malformed.
+      // Log nothing here: the engine reads the same record, and warns if it is malformed.
       e.newer()
           .ifPresent(why -> agents.recordNewerRelease(Topics.regionOf(record.topic()), why, at));
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks regularly when the certificates of the bootstrap servers expire, because brokers do not
- * warn about this. Has a thread.
+ * warn about this. Runs on a background thread.
  */
 public final class BrokerCertificateMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerCertificateMonitor.class);
@@ -84,7 +84,7 @@ public final class BrokerCertificateMonitor implements AutoCloseable {
     }
   }
 
-  /** The certificate that each broker showed last, by the broker's name in messages. */
+  /** Returns the last TLS certificate that each broker presented, keyed by "Kafka at HOST:PORT". */
   public Map<String, X509Certificate> shown() {
     return Map.copyOf(shown);
   }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Asks the brokers every five seconds how much space their disks have left. If a broker does not
  * answer, its last value stays: it may have stopped because its disk is full. A broker is forgotten
- * when it is unregistered. Has a thread.
+ * when it is unregistered. Runs on a background thread.
  */
 public final class BrokerDiskMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BrokerDiskMonitor.class);

@@ -40,8 +40,7 @@ public final class ClockSafeClient<C> {
   }
 
   /**
-   * Like {@link #producer}, but creates the client, and so resolves the brokers' names, only at its
-   * first use.
+   * Returns a non-transactional producer that is created at its first use, so the brokers' names need not resolve before then.
    */
   public static <V extends @Nullable Object> ClockSafeClient<KafkaProducer<String, V>> lazyProducer(
       Map<String, Object> properties) {

@@ -21,7 +21,7 @@ final class ClockStepDetector {
   // Declared before SYSTEM, whose initializer reads it.
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  /** The clock of this machine. */
+  /** The shared detector that watches this machine's system clock. */
   static final ClockStepDetector SYSTEM = watched();
 
   private static final long TOLERANCE_MILLIS = 1_000;
@@ -30,7 +30,7 @@ final class ClockStepDetector {
   private final Set<Runnable> alarms = ConcurrentHashMap.newKeySet();
   private final AtomicInteger stepsBack = new AtomicInteger();
 
-  // Used only by the thread that calls look().
+  // The largest offset of the wall clock from the monotonic clock since the last step back, in milliseconds. Used only by the thread that calls check().
   private long highestLead;
 
   ClockStepDetector(InstantSource source) {

@@ -200,7 +200,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
         try {
           AdminFutures.await(answer);
         } catch (UnknownTopicOrPartitionException e) {
-          // The client repeats a request that a busy broker has already carried out.
+          // Harmless: the client may have retried a deletion that a busy broker had already done.
           LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
         }
       }
@@ -268,7 +268,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     Set<String> users = new HashSet<>();
     wanted.forEach(rule -> users.add(rule.entry().principal()));
     List<AclBinding> others = new ArrayList<>(present);
-    // Coordinators also have the rules of regions that this call does not name.
+    // Do not report the coordinators' ACLs for other existing regions as unneeded.
     Set<AclBinding> ofAll =
         AccessRules.of(
             AdminFutures.await(admin.listTopics().names()).stream()
@@ -307,7 +307,7 @@ public record ClusterProvisioner(KafkaSettings kafka) {
     }
   }
 
-  /** A condition that the brokers can check. */
+  /** A condition that is evaluated by querying the brokers. */
   private interface Condition {
     boolean isTrue() throws InterruptedException, IOException;
   }

@@ -22,8 +22,7 @@ public final class FetchMonitor {
   private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  // Without new records, each request waits for half a second or more. So this many requests in a
-  // second are not normal.
+  // This many fetches per second without records indicate a retry loop, because a normal empty fetch waits at least half a second.
   private static final double MANY_FETCHES = 20;
 
   private @Nullable KafkaConsumer<?, ?> watched;
@@ -33,7 +32,7 @@ public final class FetchMonitor {
   private long checkedAt = System.nanoTime();
 
   /**
-   * Polls a consumer, which may be another one than before.
+   * Polls the consumer, and checks that its fetches make progress. Calls may pass different consumers.
    *
    * @throws KafkaException also if existing records are not delivered after many requests, or if
    *     the client does not understand the broker's answer
@@ -63,7 +62,7 @@ public final class FetchMonitor {
     try {
       behind = fetches - before < MANY_FETCHES ? Map.of() : behind(consumer);
     } catch (TimeoutException e) {
-      // TopicMonitor checks whether Kafka answers at all.
+      // Ignore the timeout, because TopicMonitor reports an unreachable Kafka.
       behind = Map.of();
     }
   }

@@ -25,7 +25,7 @@ public final class KafkaHealth {
 
   private record Problem(String reason, long reportedAt, boolean lasts) {}
 
-  /** Starts without problems. A gauge shows how many parts have one. */
+  /** Creates the tracker, and registers a gauge for the number of current Kafka problems. */
   public KafkaHealth(MeterRegistry meters) {
     meters.gauge(MetricNames.KAFKA_PROBLEMS, this, KafkaHealth::count);
   }
@@ -66,7 +66,7 @@ public final class KafkaHealth {
     report(KAFKA, "does not answer" + path.map(fault -> ": " + fault).orElse(""));
   }
 
-  /** Takes the result of a check of the path, and logs each new fault. */
+  /** Records the result of probing the network path to Kafka, and logs each new fault. */
   synchronized void pathHas(Optional<NetworkPathFault> fault) {
     if (fault.isPresent() && !fault.equals(path)) {
       LOGGER.atWarn().addKeyValue("reason", KAFKA + ": " + fault.get()).log("problem with Kafka");

@@ -16,7 +16,7 @@ public final class KafkaPathProbe {
   private KafkaPathProbe() {}
 
   /**
-   * Empty if the path to one of the brokers is good.
+   * Probes the network path to the brokers, and returns its fault; empty if any broker is reachable.
    *
    * @throws KafkaException if the certificates cannot be read
    */

@@ -46,7 +46,7 @@ public final class KafkaReachability {
     }
   }
 
-  /** Whether a broker has accepted at another address than the first one of its name. */
+  /** Whether an earlier connection found that the first IP address of a broker's name does not answer, while another one does. */
   static boolean hasDeadAddress(String servers) {
     return WITH_DEAD_ADDRESS.contains(servers);
   }

@@ -109,9 +109,8 @@ public final class KafkaSettings {
           ByteArrayDeserializer.class.getName());
 
   // How long a broker waits for records before it answers a fetch; new records are sent at once.
-  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Members of groups wait
-  // less, because they can only stop after their last fetch was answered. Members that take
-  // single records also ask one broker after the other.
+  // Kafka's default of 500 ms keeps a processor busy in an idle cluster. Consumers in groups keep that
+  // default: they cannot stop during a fetch, and some of them poll the brokers in turn.
   private static final int IDLE_FETCH_MILLIS = 2_000;
 
   // A share consumer refuses these properties. It takes start and isolation level from the group's
@@ -188,7 +187,7 @@ public final class KafkaSettings {
     return new KafkaSettings(bootstrapServers, Map.of());
   }
 
-  // Config providers are refused, too: they would let a property read files and the environment.
+  // Whether operators may not set this client property. That includes config providers, which would let a property read files and the environment.
   private static boolean isOurs(String property) {
     return PRODUCER.containsKey(property)
         || CONSUMER.containsKey(property)
@@ -250,11 +249,11 @@ public final class KafkaSettings {
    */
   public KafkaSettings withLongFetches() {
     Map<String, String> properties = new HashMap<>(extra);
-    long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Until the next announcement.
+    long waitMillis = AgentMessage.REST.plusSeconds(10).toMillis(); // Outlasts an agent's rest.
     properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, Long.toString(waitMillis));
     properties.put(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG, Long.toString(waitMillis + 20_000));
     properties.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, "3600000"); // Errors refresh it too.
-    // Closes the connection that only found the brokers, because keeping it alive costs traffic.
+    // Let the idle bootstrap connection close, because keeping it alive costs traffic.
     String idleMillis = Long.toString(waitMillis + 40_000);
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, idleMillis);
     // The poll interval has no effect without a group, but the client warns if it exceeds the idle
@@ -289,7 +288,7 @@ public final class KafkaSettings {
   /** Properties of a producer that waits for all replicas and never writes a record twice. */
   public Map<String, Object> producer() {
     Map<String, Object> properties = with(PRODUCER);
-    // By default, each step of a job would wait 5 ms for further records.
+    // Send at once: Kafka's default linger time would add 5 ms to each step of a job.
     properties.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 0);
     return properties;
   }
@@ -301,7 +300,7 @@ public final class KafkaSettings {
   public Map<String, Object> spreadingProducer() {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.PARTITIONER_CLASS_CONFIG, RoundRobinPartitioner.class.getName());
-    // Group members find new partitions within seconds, so the producer must find them as fast.
+    // Refresh the metadata often, to use new partitions as soon as the consumers do.
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, 10_000);
     return properties;
   }
@@ -313,7 +312,7 @@ public final class KafkaSettings {
   public Map<String, Object> transactionalProducer(String transactionalId) {
     Map<String, Object> properties = producer();
     properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
-    // A commit sends all records at once. Until then, they can fill batches.
+    // Linger to fill batches. This adds no latency, because a commit flushes all records.
     properties.put(
         ProducerConfig.LINGER_MS_CONFIG, extra.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "5"));
     return properties;
@@ -347,8 +346,7 @@ public final class KafkaSettings {
           SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadingSslEngines.class.getName());
     }
     if (KafkaReachability.hasDeadAddress(bootstrapServers)) {
-      // Kafka tries the next address only after this time, and doubles it for each attempt. Its
-      // default of 10 s outlasts our calls.
+      // Shorten the connect timeout, so that Kafka's client moves on from a dead IP address. With the default of 10 s, our calls would time out first.
       properties.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, 1_500L);
     }
     properties.putAll(extra);

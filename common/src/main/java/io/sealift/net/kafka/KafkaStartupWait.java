@@ -24,7 +24,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasons) {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaStartupWait.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** The role's first request. */
+  /** The first Kafka request of a starting process, which is retried until it succeeds. */
   @FunctionalInterface
   public interface Request {
     void send(Admin admin) throws InterruptedException;

@@ -15,15 +15,14 @@ public final class KafkaVersion {
   public static final String NEEDED = "4.4";
 
   /**
-   * A broker does not tell its release, but the levels of {@code metadata.version} that it
-   * supports. This is 4.4-IV0 in Kafka's {@code MetadataVersion}.
+   * The lowest {@code metadata.version} level that a broker must support: 4.4-IV0. It is checked instead of the release number, which brokers do not report.
    */
   private static final int NEEDED_LEVEL = 31;
 
   private KafkaVersion() {}
 
   /**
-   * Asks each broker, and changes nothing.
+   * Checks that every broker runs Kafka {@link #NEEDED} or newer.
    *
    * @throws IOException with one line, if a broker is too old or Kafka does not answer
    */

@@ -14,8 +14,7 @@ public interface RecordHandler {
   void handle(ConsumerRecord<String, byte[]> record);
 
   /**
-   * Called after each poll, for each partition. The offset also passes the markers that end Kafka's
-   * transactions, which {@link #handle} never gets.
+   * Called after each poll, for each partition. All records before {@code offset} have been handled. The offset also advances past transaction markers, which {@link #handle} never receives.
    */
   default void handledBefore(TopicPartition partition, long offset) {}
 

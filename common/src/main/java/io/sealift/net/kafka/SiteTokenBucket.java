@@ -34,8 +34,7 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * The budget for a region's Kafka records, which {@link #admits} spends. A region with 1,000 busy
-   * agents writes half as many records.
+   * The budget for a region's Kafka records, which {@link #admits} spends. It allows 2,000 records a second, twice the rate of a region with 1,000 busy agents.
    */
   public static SiteTokenBucket ofRecords() {
     return new SiteTokenBucket("records", 10_000, 2_000);
@@ -47,8 +46,7 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * The budget for bytes that no user asked for, and that every site may have to download: the
-   * addresses of 1,000 agents at once, and then 41 MB a month.
+   * Creates the budget for changes that a site announces and all other sites may have to download, such as agents' addresses: a burst of 1 MiB (1,000 agents), and then 41 MB a month.
    */
   public static SiteTokenBucket ofChanges() {
     return new SiteTokenBucket("changes", 1 << 20, 16);
@@ -70,7 +68,7 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * The budget for the checks that a site runs and sends unasked: about 12 at once, and then 2 MB a
+   * Creates the budget for the health check results that a site sends on its own initiative: a burst of about 12 reports, and then 2 MB a
    * month.
    */
   public static SiteTokenBucket ofChecks() {
@@ -78,8 +76,7 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Pays for a record of a region's topic, or returns false if the reader must skip it. The
-   * broker's timestamps count, so a reader that catches up skips no more than one that was in time.
+   * Takes tokens for a record of a region's topic, or returns false if the reader must skip it. The bucket refills by the records' timestamps, so reading a backlog quickly skips no extra records.
    */
   public boolean admits(ConsumerRecord<?, ?> record) {
     int cost = 1 + record.serializedValueSize() / BYTES_PER_RECORD;
@@ -87,9 +84,8 @@ public final class SiteTokenBucket {
   }
 
   /**
-   * Pays the cost, or returns false if nothing is left.
-   *
-   * @param spender names the region in the warning; there must be only a few for each region
+   * Takes {@code cost} tokens from a bucket, or returns false if the bucket is empty.
+ * @param spender the bucket's key, which also appears in the warning. Buckets are never removed, so use only a few keys per region
    * @param millis the time of any clock; a step back refills nothing
    */
   public boolean take(String spender, long cost, long millis) {

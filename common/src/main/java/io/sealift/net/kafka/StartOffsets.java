@@ -10,7 +10,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Finds where a reader starts. */
+/** Finds the offset in each Kafka partition at which a {@link TopicReader} starts to read. */
 final class StartOffsets {
   private StartOffsets() {}
 

@@ -12,10 +12,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long a reader has not been at the end of its topics. Kafka removes old tombstones,
- * and a reader that continues later does not notice this. Confined to the reader's thread.
+ * Detects that a reader of a compacted topic has lagged for so long that Kafka may have removed tombstones, so that the reader would miss deletions. Confined to the reader's thread.
  *
- * <p>Three clocks count. The monotonic one stops while a machine sleeps. The wall clock of a
+ * <p>The lag is measured with three clocks. The monotonic one stops while a machine sleeps. The wall clock of a
  * restored virtual machine can be late. Then the brokers' timestamps on new records show the gap.
  */
 final class TombstoneExpiryGuard {
@@ -38,7 +37,7 @@ final class TombstoneExpiryGuard {
   private @Nullable EndOffsets open;
 
   /**
-   * Whether the reader has not reached the end offsets since its start. Its records are old then.
+   * Whether the reader is still catching up, when large gaps between record timestamps are normal.
    */
   private boolean isStarting = true;
 

@@ -68,7 +68,7 @@ record TopicDescription(String name, Map<String, String> config) {
         .toList();
   }
 
-  /** A topic for producers. It is small, because each account can fill one. */
+  /** Describes an event topic that accounts' Kafka clients read. Its size limit is small, because every account can have and fill such a topic. */
   static TopicDescription ofProducers(String name, short replicationFactor) {
     return timed(kept(name, MONTH))
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT)
@@ -82,7 +82,7 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_MS_CONFIG, retention.toMillis());
   }
 
-  // Segments are small and end after an hour, and cleaning starts early, because a role reads each
+  // Compact early and keep Kafka's log segments small, because a process reads each
   // of these topics completely when it starts.
   private static TopicDescription compacted(String name) {
     return new TopicDescription(name, Map.of())
@@ -94,8 +94,7 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.SEGMENT_BYTES_CONFIG, SMALL_SEGMENT);
   }
 
-  // The write quota counts compressed bytes, so compressed records are refused. A larger limit for
-  // them would not help, because it counts for each record of a batch.
+  // Limits a topic that a site writes. A decompressed-size limit of 1 byte refuses all compressed records, which could evade the write quota. A larger limit is unsafe, as it applies per record.
   private static TopicDescription ofSite(TopicDescription topic) {
     return topic
         .with(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG, 1)
@@ -104,13 +103,12 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_BYTES_CONFIG, 64 << 20);
   }
 
-  // Clients must not be able to fill the brokers' disks.
+  // Limits the topic's size, so that clients cannot fill the brokers' disks.
   private static TopicDescription bounded(TopicDescription topic) {
     return topic.with(TopicConfig.RETENTION_BYTES_CONFIG, MOST_BYTES);
   }
 
-  // Agents repeat their registrations. Without a time limit, the registration of a dead agent would
-  // stay forever.
+  // Makes a compacted topic also expire old records, so that dead agents' registrations disappear. Live agents repeat their registrations.
   private static TopicDescription forgetful(TopicDescription topic) {
     return topic
         .with(
@@ -119,8 +117,7 @@ record TopicDescription(String name, Map<String, String> config) {
         .with(TopicConfig.RETENTION_MS_CONFIG, SHORT.toMillis());
   }
 
-  // The broker decompresses and measures records that clients write. Otherwise readers
-  // would have to decompress records of any size.
+  // Makes the broker store records uncompressed, so that its size limit applies to their real size. Otherwise readers would have to decompress records of any size.
   private static TopicDescription unpacked(TopicDescription topic) {
     return topic.with(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
   }
@@ -138,8 +135,7 @@ record TopicDescription(String name, Map<String, String> config) {
     return new TopicDescription(name, changed);
   }
 
-  // With a replica on another broker, a record survives the loss of a page cache. A single broker
-  // must write the journal to the disk at once, and the archive too.
+  // Adds the durability settings. Replicas protect unflushed records against a crash, so only a single broker must fsync every record of the journal and the archive.
   private TopicDescription durable(short replicationFactor) {
     if (replicationFactor >= 3) {
       return with(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, 2)
@@ -185,7 +181,7 @@ record TopicDescription(String name, Map<String, String> config) {
 
   private static boolean isSound(String property, String wanted, String found) {
     return switch (property) {
-      // One of the two policies alone keeps more records than both together.
+      // Where "compact,delete" is wanted, either policy alone is safe: it keeps more records.
       case TopicConfig.CLEANUP_POLICY_CONFIG -> wanted.contains(found);
       case TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG,
           TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG ->

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Checks the topics of a role every two seconds: whether Kafka answers, and whether the topics
  * exist, are still the same and allow the role's access. Kafka's clients do not report this. If no
  * broker answers, they wait silently. If a topic was deleted and created again, they continue in
- * the middle. Has threads.
+ * the middle. Runs on background threads.
  */
 public final class TopicMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicMonitor.class);
@@ -42,8 +42,7 @@ public final class TopicMonitor implements AutoCloseable {
   private static final Duration PATH_INTERVAL = Duration.ofSeconds(15);
 
   /**
-   * The number of intervals (five minutes) between path checks while Kafka responds. They are still
-   * needed, because this monitor's small requests may pass where larger ones stall.
+   * While Kafka responds, the network path is probed only every this many intervals (five minutes). Probing continues because a path may pass small requests but lose large packets.
    */
   private static final int GOOD_PATH_INTERVALS = 20;
 

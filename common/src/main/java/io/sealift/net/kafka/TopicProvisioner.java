@@ -124,7 +124,7 @@ public final class TopicProvisioner {
       try {
         AdminFutures.await(answer.getValue());
       } catch (KafkaException e) {
-        // For example, agents have joined already. They lose only some seconds.
+        // Harmless, for example if agents have already joined the group: at worst, their first task arrives a few seconds later.
         LOGGER
             .atInfo()
             .addKeyValue("region", answer.getKey())
@@ -155,7 +155,7 @@ public final class TopicProvisioner {
     }
   }
 
-  // A broker may not know a topic yet that another broker has just created.
+  // Retries the request, because a broker may not know a topic yet that another broker has just created.
   private static <T> T settled(Supplier<KafkaFuture<T>> request) throws InterruptedException {
     RetryLoop retries = new RetryLoop(Backoff.NEARBY, TIMEOUT);
     while (true) {

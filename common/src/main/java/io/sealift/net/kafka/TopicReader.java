@@ -47,7 +47,7 @@ import org.slf4j.event.Level;
 public final class TopicReader implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TopicReader.class);
   private static final Duration POLL = Duration.ofMillis(100);
-  // New records and closing end a poll at once. Short polls would only use the processor.
+  // A long poll timeout saves CPU and adds no delay: new records and close() end a poll at once.
   private static final Duration IDLE_POLL = Duration.ofSeconds(2);
   private static final int RECORDS_PER_POLL = 5_000;
   private static final int CHOSEN_BY_SYSTEM = -1;
@@ -78,11 +78,9 @@ public final class TopicReader implements AutoCloseable {
       KafkaHealth health,
       RecordHandler handler) {
     this.consumerProperties = settings.consumer();
-    // The reader sets its start position itself. In any other case, a missing position means lost
-    // records, which must be detected.
+    // Never reset offsets automatically: the reader seeks explicitly, so an invalid offset means lost records, which must be detected.
     consumerProperties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
-    // The client sends the next fetch only when it has returned all records of the last one. With a
-    // large socket buffer, the answer then arrives while the handler works.
+    // Use large polls and socket buffers, so that the next fetch arrives while the handler works. The client fetches again only after it has returned all buffered records.
     consumerProperties.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, RECORDS_PER_POLL);
     consumerProperties.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, CHOSEN_BY_SYSTEM);
     this.health = health;
@@ -118,7 +116,7 @@ public final class TopicReader implements AutoCloseable {
     return started(new TopicReader(settings, topics, since, Optional.empty(), health, handler));
   }
 
-  /** Starts to read the journal. After a long absence, the reader reads all of it again. */
+  /** Starts to read the journal. If the reader lags so long that tombstones may have expired, it reads the whole journal again. */
   public static TopicReader ofJournal(
       KafkaSettings settings, KafkaHealth health, RecordHandler handler, InstantSource clock) {
     Supplier<List<String>> journal = () -> List.of(Topics.JOURNAL);
@@ -267,8 +265,7 @@ public final class TopicReader implements AutoCloseable {
           return;
         }
       }
-      // Positions also pass records that are never delivered: transaction markers and aborted
-      // records.
+      // Take the consumer's offsets, which also advance past transaction markers and aborted records.
       positions.replaceAll((partition, position) -> consumer.position(partition));
       positions.forEach(handler::handledBefore);
       if (!records.isEmpty()) {
@@ -286,7 +283,7 @@ public final class TopicReader implements AutoCloseable {
         .atWarn()
         .addKeyValue("topics", names())
         .log("away for too long, reading the topic again");
-    // Compaction never moves a topic's start. If offset 0 is gone, records were lost.
+    // Restart at offset 0. Compaction keeps that offset valid, so if it is gone, records were lost.
     positions.replaceAll((partition, position) -> 0L);
     handler.readingAgain();
     return true;

@@ -21,7 +21,7 @@ public final class Topics {
    */
   public static final String COMMANDS = "sealift.commands";
 
-  /** Requests that coordinators have accepted, so that none is accepted twice; one partition. */
+  /** The nonces of the signed requests that coordinators have accepted, to prevent replays; one partition. */
   public static final String NONCES = "sealift.nonces";
 
   /** Directives and other messages to all agents, compacted. */
@@ -39,8 +39,7 @@ public final class Topics {
   public static final String ARCHIVE = "sealift.archive";
 
   /**
-   * The refusals of records without a valid signature. Their account is unknown, so all producers
-   * read them.
+   * The topic for refusals of copy requests without a valid signature. The sender's account is unknown, so the Kafka clients of all accounts may read it.
    */
   public static final String UNAUTHENTICATED = "sealift.unauthenticated";
 
@@ -61,7 +60,7 @@ public final class Topics {
 
   private Topics() {}
 
-  /** The events of one account. It exists once the account has a producer. */
+  /** Returns the topic with one account's job events. It exists once the account has a Kafka client. */
   public static String jobEvents(AccountId account) {
     return JOB_EVENTS + "." + account;
   }

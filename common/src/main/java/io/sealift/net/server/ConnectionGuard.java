@@ -54,7 +54,7 @@ public final class ConnectionGuard {
   static final int MAX_ANONYMOUS = 200;
 
   /**
-   * The extra connections that a known address may have. An agent opens up to 32 connections at
+   * The extra connections allowed for an IP address that has authenticated before. An agent opens up to 32 connections at
    * once.
    */
   static final int KNOWN_PLACES = 64;
@@ -65,20 +65,20 @@ public final class ConnectionGuard {
    */
   static final int MAX_CLOSING = 16;
 
-  /** New connections per second that a port accepts from one known address. */
+  /** New connections per second that a port accepts from one IP address that has authenticated before. */
   static final int KNOWN_STARTS = 200;
 
   static final int STRANGER_STARTS = 100;
 
   /**
-   * New connections per second that a port accepts from one unknown address. That is enough for an
+   * New connections per second that a port accepts from one IP address that has never authenticated. That is enough for an
    * agent's first contact.
    */
   private static final int ONE_STRANGERS_STARTS = 64;
 
   private static final int MAX_KNOWN = 10_000;
 
-  // A client with one IPv6 address usually controls all addresses that start with these bytes.
+  // Identify an IPv6 client by its /64 prefix, because it usually controls that whole network.
   private static final int IPV6_NETWORK_BYTES = 8;
 
   /**
@@ -136,7 +136,7 @@ public final class ConnectionGuard {
     // It is normal that a client goes away. Without this handler, the library logs each one.
     connection.exceptionHandler(gone -> {});
     ChannelPipeline pipeline = ((ConnectionBase) connection).channel().pipeline();
-    // Vert.x is the last handler.
+    // Insert our handlers before that of Vert.x, which is the last in the pipeline.
     String last = pipeline.lastContext().name();
     pipeline.addBefore(last, null, new BacklogLimit());
     pipeline.addBefore(last, null, new IdleWhileWorking());
@@ -193,7 +193,7 @@ public final class ConnectionGuard {
     return ((InetSocketAddress) socket).getAddress();
   }
 
-  /** Counts each client's connections, less the extra slots of a known address. */
+  /** Counts each client's connections, minus the extra allowance of a client that has authenticated before. */
   private Map<String, Integer> demands(Collection<GuardedConnection> rivals) {
     Map<String, Integer> counts = new HashMap<>();
     rivals.forEach(place -> counts.merge(place.client, 1, Integer::sum));
@@ -225,7 +225,7 @@ public final class ConnectionGuard {
     place.stopDeadline();
   }
 
-  /** One connection. Its server reports the steps of each request. */
+  /** The guard's state of one connection. The HTTP server calls it at each stage of a request, to start and stop the deadlines. */
   public final class GuardedConnection {
     private final Channel channel;
     private final String client;
@@ -243,7 +243,7 @@ public final class ConnectionGuard {
           HexFormat.of().formatHex(address, 0, Math.min(address.length, IPV6_NETWORK_BYTES));
     }
 
-    /** Runs when the connection has its event loop. */
+    /** Starts the first deadline and the backlog limit, once Netty has registered the connection. */
     private final class Start extends ChannelInitializer<Channel> {
       @Override
       protected void initChannel(Channel same) {
@@ -262,8 +262,7 @@ public final class ConnectionGuard {
     }
 
     /**
-     * Returns whether the server may work on a new request. Use it where a refusal costs as much as
-     * a handshake: each further request without credentials counts as a new connection.
+     * Returns whether the server may work on a new request. On an unauthenticated connection, each request after the first counts against the rate limit for new connections. Use it where refusing a request costs as much CPU as a TLS handshake.
      */
     public boolean admitsRequest() {
       return !isAnonymous || requests++ == 0 || spendStart(this);
@@ -294,7 +293,7 @@ public final class ConnectionGuard {
       idleTimesLeft = WORK_IDLE_TIMES;
     }
 
-    /** The response begins. From now on, silence means that the client does not read. */
+    /** Restores the normal idle timeout when the response starts: an idle connection now means that the client has stopped reading. */
     public void responseStarted() {
       idleTimesLeft = 0;
     }
@@ -322,7 +321,7 @@ public final class ConnectionGuard {
       }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The listener of the close does the rest.
+    @SuppressWarnings("FutureReturnValueIgnored") // The channel's close listener cleans up.
     private synchronized void await(Duration limit) {
       stopDeadline();
       if (channel.isOpen()) {

@@ -46,8 +46,7 @@ public final class GuardedTransport {
   }
 
   /**
-   * Vert.x stops its workers before its event loops. So while a role stops, a timer or a request
-   * can find no worker, which is no error. At other times, the workers' queue takes all work.
+   * Logs an event loop's unhandled exception. A rejected task is logged only at debug level, because it occurs only during shutdown, when Vert.x stops its workers before its event loops.
    */
   private static void logUnhandled(Throwable failure) {
     LOGGER

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The new connections that a port accepts in one period. A limit on open connections is not enough:
+ * Limits the new connections that a port accepts in one period. A limit on open connections is not enough:
  * each TLS handshake takes milliseconds from the threads that serve everybody. Not thread-safe.
  */
 public final class HandshakeBudget {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the TCP sockets of this process for bad routers. Kafka's clients, Java's HTTP client and
+ * Sets TCP keep-alive and the maximum segment size on this process's sockets, for routers that drop idle connections or large packets. Kafka's clients, Java's HTTP client and
  * the SDK for S3 hide their sockets, and Java has no option for the packet size. So this class
  * finds the sockets by their file descriptors. Without Linux, it does nothing. Thread-safe.
  */
@@ -129,7 +129,7 @@ public final class TcpSocketTuning {
     }
   }
 
-  /** Loads the library that the other methods would load at their first call. */
+  /** Preloads Netty's native epoll library, which the other methods would load at their first call. */
   public static void loadNativeCode() {
     boolean unused = Epoll.isAvailable();
   }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The content of a record: who, what, which key, and the outcome. Texts can come from the client.
+ * The content of an audit record: who, what, which key, and the outcome. Texts can come from the client.
  * None of them is a secret.
  *
  * @param keys the keys that were used or named, each once
  * @param code the reason, if the outcome is not {@code ACCEPTED}
- * @param count in a summary: the number of actions
+ * @param count the number of actions, if this entry sums up actions above the log's rate limit
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AuditEntry(
@@ -37,9 +37,8 @@ public record AuditEntry(
   }
 
   /**
-   * The client.
-   *
-   * @param account proved by the signature; absent if nothing was proved
+   * The client that requested the audited action.
+ * @param account proved by the signature; absent if nothing was proved
    * @param accessKeyId the key that signed the request; not proved if there is no account
    * @param address where the request came from
    */
@@ -69,9 +68,8 @@ public record AuditEntry(
   }
 
   /**
-   * The action.
-   *
-   * @param action names an endpoint, an action of an interface, or a call of the key service
+   * The audited action, and the resources that it concerns.
+ * @param action names an endpoint, an action of an interface, or a call of the key service
    * @param purpose why an agent needs the key
    * @param requestId the id that the response contains
    * @param traceId the trace that the action belongs to
@@ -121,11 +119,11 @@ public record AuditEntry(
 
   /** The result of the action. */
   public enum Outcome {
-    /** Done or started. */
+    /** The action was carried out or started. */
     ACCEPTED,
     /** The client has no right to the action, or did not authenticate. */
     DENIED,
-    /** Not done for another reason. */
+    /** The action failed for a reason other than missing rights or authentication. */
     FAILED
   }
 }

@@ -80,7 +80,7 @@ final class AuditFile implements AuditDestination {
     try {
       to.write((start + line + LINE_FEED).getBytes(UTF_8));
     } catch (IOException e) {
-      // The next record opens the file again, and ends an incomplete line.
+      // Close the file, so that the next append reopens it and terminates the partly written line.
       close();
       throw e;
     }
@@ -109,8 +109,7 @@ final class AuditFile implements AuditDestination {
   }
 
   /**
-   * Renames the full file, and the older ones up to the first missing one. If this fails, the full
-   * file grows further. The next try then deletes no older file, because one is missing.
+   * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused number. If this fails, the current file keeps growing. A retry stops at the gap that the failed rotation left, so it deletes no further old file.
    */
   private void rename() {
     int last = 1;
@@ -127,7 +126,7 @@ final class AuditFile implements AuditDestination {
     }
   }
 
-  /** Number 0 is the current file. Higher numbers are older files. */
+  /** Returns the path of a rotated audit file. Number 0 is the current file. Higher numbers are older files. */
   static Path numbered(Path file, int number) {
     return number == 0 ? file : file.resolveSibling(file.getFileName() + "." + number);
   }

@@ -18,10 +18,10 @@ import java.util.Set;
  * one summary. Guarded by the owner's lock.
  */
 final class AuditRateLimiter {
-  /** The most accepted actions of one account in a minute. */
+  /** How many accepted actions of one account go into the main audit file per minute. */
   static final int MOST_ACCEPTED = 1_000;
 
-  /** The most refused actions of one account in a minute. */
+  /** How many refused actions of one account get an audit record per minute. */
   static final int MOST_REFUSED = 100;
 
   /**
@@ -33,7 +33,7 @@ final class AuditRateLimiter {
   static final String REFUSED_REQUESTS = "requests refused";
 
   /**
-   * Refusals with these codes are only counted, because a limit has already refused the request.
+   * The error codes of rate-limited requests. Such requests get no individual audit record, and are only counted in a summary.
    */
   private static final Set<String> LIMITED = Set.of("TOO_MANY_REQUESTS", "Throttling");
 
@@ -59,7 +59,7 @@ final class AuditRateLimiter {
     private static final Who OTHERS =
         new Who(Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("others"));
 
-    /** Omits the name of a refused action, because the client chose this text. */
+    /** Returns the group in which an entry above the rate limit is counted. Refused actions are not grouped by their name, because the client chose this text. */
     static Summary of(AuditEntry entry) {
       Who who = entry.who();
       Optional<String> address = who.account().isPresent() ? Optional.empty() : who.address();
@@ -89,7 +89,7 @@ final class AuditRateLimiter {
   private final Map<String, Integer> spentByKey = new HashMap<>();
   private long minute;
 
-  /** Returns whether the action is within the limit. Counts the action if it is not. */
+  /** Returns whether the entry is within this minute's limit of audit records. If it is not, counts it for a later summary record. */
   boolean take(AuditEntry entry, Instant now) {
     long present = Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS);
     if (present != minute) {

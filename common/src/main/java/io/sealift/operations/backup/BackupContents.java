@@ -16,12 +16,12 @@ public record BackupContents(Map<String, byte[]> files) {
     files = Collections.unmodifiableMap(new TreeMap<>(files));
   }
 
-  /** Returns no bytes if there is no such file. */
+  /** Returns the content of the named file, or an empty array if there is no such file. */
   public byte[] bytes(String name) {
     return files.getOrDefault(name, new byte[0]);
   }
 
-  /** Returns an empty text if there is no such file. */
+  /** Returns the named file as UTF-8 text, or an empty string if there is no such file. */
   public String text(String name) {
     return new String(bytes(name), StandardCharsets.UTF_8);
   }

@@ -41,7 +41,7 @@ public final class BackupDirectory {
   /**
    * An intact backup.
    *
-   * @param storedAt by the holder's clock, in whole seconds
+   * @param storedAt when the backup arrived, by the clock of the machine that stores it, in whole seconds
    */
   public record StoredBackup(Path file, Instant storedAt, SealedBackup backup) {}
 
@@ -116,7 +116,7 @@ public final class BackupDirectory {
     }
   }
 
-  /** Stores a copy, unless it is the newest one already. */
+  /** Stores a copy of the backup, unless the newest file in the directory is already this backup. */
   public void add(SealedBackup backup, Instant now) throws IOException {
     if (list().stream().limit(1).noneMatch(stored -> stored.backup().id().equals(backup.id()))) {
       write(backup::copyTo, now);
@@ -124,7 +124,7 @@ public final class BackupDirectory {
   }
 
   /**
-   * Stores a new file. It gets its name only after it was read back, so a failure leaves none.
+   * Stores a new backup. It is written to a temporary file, verified, and then renamed, so a failure leaves no partial backup.
    *
    * @throws IOException also if the written file is not an intact backup
    */
@@ -167,7 +167,8 @@ public final class BackupDirectory {
   }
 
   /**
-   * Prunes before an addition, because the disk may be full, and again after it.
+   * Deletes expired backups, runs {@code addition} to store a new backup, and deletes expired backups again. The first pass makes room on a full disk.
+ * @param certain a lower bound of the current time
    *
    * @param needed the ids of backups that stay in any case
    */

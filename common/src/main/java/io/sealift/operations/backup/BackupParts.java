@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The beginning of the head office's backup. The records of the journal follow it, and both are
+ * The first section of the head office's backup, which holds named groups of files. The records of the journal follow it, and both are
  * compressed together.
  *
  * @param parts by name
@@ -60,7 +60,7 @@ public record BackupParts(Map<String, BackupContents> parts) {
     return PeerJson.read(input.readNBytes(new DataInputStream(input).readInt()), BackupParts.class);
   }
 
-  /** Reads the whole backup, so a failure shows before anything is restored. */
+  /** Decrypts a backup of the head office, and returns its groups of files. Reads the backup to its end, so that damage is found before anything is restored. */
   public static BackupParts of(SealedBackup backup, RecoveryKey key) throws IOException {
     try (InputStream input = open(backup, key)) {
       BackupParts parts = readFrom(input);

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which backups of one machine a holder keeps: at most 102 files. The sender may be
- * hostile, so its flood displaces only backups that arrived on the same day, and not the first one.
+ * Decides which of one machine's backups are kept where they are stored: at most 102 files. If a hostile machine sends many backups, they displace only backups that arrived on the same day, and never that day's first.
  */
 public final class BackupRetention {
   private static final int NEWEST = 8;
@@ -22,14 +21,13 @@ public final class BackupRetention {
   private static final int DAYS = 30;
 
   /**
-   * How many key rings or clusters keep their last backup permanently. The oldest ones count, so a
-   * hostile sender cannot displace them by inventing new ones.
+   * How many key rings or clusters keep their last backup permanently. If there are more, the oldest are kept, so a hostile sender cannot displace real backups by inventing new key ring ids.
    */
   private static final int SERIES = 32;
 
   private BackupRetention() {}
 
-  /** Returns the last backup of each key ring or cluster. Both lists have the newest first. */
+  /** Returns the last backup of each key ring or cluster. The argument and the result are sorted newest first. */
   public static List<StoredBackup> lastOfEachSeries(List<StoredBackup> backups) {
     Set<String> seen = new HashSet<>();
     return backups.stream().filter(one -> seen.add(one.backup().label().series())).toList();

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The only recovery key that a site encrypts its key ring to. Only a command on the site's machine,
  * or this key's own signature, changes it. So a hostile head office cannot collect key rings.
  *
- * @param directory also has the backups of the head office
+ * @param directory contains the pinned public key, and the site's copies of the head office's backups
  */
 public record PinnedRecoveryKey(Path directory) {
   public static PinnedRecoveryKey besideRing(Path keyRingDirectory) {
@@ -21,9 +21,9 @@ public record PinnedRecoveryKey(Path directory) {
   }
 
   /**
-   * Empty until a key is pinned.
+   * Returns the public recovery key that this site has pinned, or empty if it has none yet.
    *
-   * @throws IOException also if the file is damaged, because that must not admit another key
+   * @throws IOException also if the file is damaged, because treating it as missing would let any other key be pinned
    */
   public Optional<PublicRecoveryKey> read() throws IOException {
     return file().read();
@@ -37,13 +37,13 @@ public record PinnedRecoveryKey(Path directory) {
     file().write(key);
   }
 
-  /** Whether the offered chain of keys contains the pinned key, or no key is pinned yet. */
+  /** Whether the head office's chain of recovery keys contains the pinned key, or no key is pinned yet. */
   public boolean admits(RecoveryKeys offered) throws IOException {
     return read().map(offered.all()::contains).orElse(true);
   }
 
   /**
-   * Pins the cluster's current key, if {@link #admits} accepts the offered chain.
+   * Pins the newest key in the head office's chain of recovery keys, provided that the chain contains the key pinned so far, or no key is pinned yet.
    *
    * @return whether the current key is now the pinned one
    */

@@ -77,7 +77,7 @@ public final class RecoveryKey {
     return BackupSigner.derived(secret, "head-office");
   }
 
-  /** Shows a coordinator that the administrator has this key, and does not reveal it. */
+  /** Returns a signature that proves to a coordinator that the administrator has this key, without revealing the key. */
   public String proof() {
     return signer().sign(PublicRecoveryKey.PROOF, "");
   }

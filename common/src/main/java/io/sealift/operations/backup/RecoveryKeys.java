@@ -56,7 +56,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
     return Stream.concat(Stream.of(first), successors.stream().map(Successor::key)).toList();
   }
 
-  /** The key of new backups. */
+  /** Returns the newest recovery key, to which new backups are encrypted. */
   public PublicRecoveryKey current() {
     return all().get(successors.size());
   }
@@ -67,7 +67,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
   }
 
   /**
-   * Adds a key.
+   * Returns this chain extended by the key {@code next}, which {@code old} signs as its successor.
    *
    * @throws IllegalArgumentException if {@code old} is not the current key
    */
@@ -82,7 +82,7 @@ public record RecoveryKeys(PublicRecoveryKey first, List<Successor> successors) 
     return new RecoveryKeys(first, Stream.concat(successors.stream(), Stream.of(added)).toList());
   }
 
-  /** Returns the key for a backup: a key that the given one has replaced, or else the given one. */
+  /** Returns the recovery key that decrypts the backup. Each key can decrypt its predecessor, so this walks back from {@code given} through the older keys. Returns {@code given} if no key fits. */
   public RecoveryKey keyFor(SealedBackup backup, RecoveryKey given) throws IOException {
     RecoveryKey key = given;
     for (int index = successors.size() - 1;

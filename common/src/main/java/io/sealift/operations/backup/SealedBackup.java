@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole backup whose signature has been checked. A holder needs no secret for that. Immutable.
+ * An encrypted backup file with a verified signature. Verifying needs no secret. Immutable.
  *
  * <pre>
  *   file = "SLBK" ‖ format (1 B) ‖ length of header (2 B) ‖ header ‖ content ‖ signature (64 B)
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The signature covers the SHA-256 of all bytes before it. The header is also the context of the
  * {@link PublicKeyCipher}, so an attacker cannot re-sign another machine's content.
  *
- * <p>This layout is the same in all formats. So a holder checks and keeps the backups of newer
+ * <p>This layout is the same in all formats. So a machine can verify and store the backups of newer
  * releases, and only {@link #open} refuses them.
  */
 public final class SealedBackup {
@@ -49,13 +49,12 @@ public final class SealedBackup {
   private static final int BUFFER = 64 << 10;
 
   /**
-   * The facts that every holder can read.
+   * The unencrypted metadata of a backup, which can be read without the recovery key.
    *
    * @param region whose key ring this is; empty for the head office
-   * @param series the id of the key ring, or names the cluster. Holders keep the last backup of
-   *     each
-   * @param state equal for two backups if nothing that matters has changed between them
-   * @param at by the maker's clock
+   * @param series identifies the key ring or cluster that was backed up. The last backup of each series is kept
+   * @param state a hash that is equal for two backups if nothing that matters has changed between them
+   * @param at when the backup was made, by the clock of the machine that made it
    */
   public record Label(Optional<RegionId> region, String series, String state, Instant at) {
     public Label {
@@ -67,7 +66,7 @@ public final class SealedBackup {
 
   private record Header(Label label, String recoveryKey, String signer) {}
 
-  /** Opens the same bytes each time. */
+  /** Opens the backup's encrypted bytes. Each call returns a new stream from their start. */
   @FunctionalInterface
   private interface Source {
     InputStream open() throws IOException;
@@ -130,7 +129,7 @@ public final class SealedBackup {
     return read(file.toString(), file);
   }
 
-  /** Like {@link #read(Path)}, but uses this name in error messages. */
+  /** Reads a backup file, and verifies its signature. Error messages call the file {@code name}. */
   public static SealedBackup read(String name, Path file) throws IOException {
     // A file that root has opened is reopened as root, because a restore reads it again after
     // switching to the service user.
@@ -180,7 +179,7 @@ public final class SealedBackup {
     file.write(Base64.getDecoder().decode(signer.sign(PURPOSE, hash)));
   }
 
-  /** Returns the file of a small backup. */
+  /** Encrypts and signs a small backup in memory, and returns the bytes of its file. */
   public static byte[] seal(Label label, PublicRecoveryKey key, BackupSigner signer, byte[] content)
       throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
@@ -271,7 +270,8 @@ public final class SealedBackup {
     }
   }
 
-  /** Like {@link #open}, for a small backup. */
+  /** Decrypts a small backup into memory.
+ * @param maker the public key that must have signed the backup */
   public byte[] content(RecoveryKey key, String maker) throws IOException {
     try (InputStream plain = open(key, maker)) {
       return plain.readAllBytes();

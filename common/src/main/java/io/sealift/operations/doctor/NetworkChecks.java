@@ -28,11 +28,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 
-/** Turns the diagnosis of a path into the doctor's lines: name, port and packet size. */
+/** The network checks of {@code sealift doctor}: whether a server's name resolves, its port answers, and large packets arrive. */
 public final class NetworkChecks {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** How to find and recognize an agent. */
+  /** An agent's addresses, and the hash of the TLS certificate that it must present. */
   public record AgentAddress(
       RegionId region, AgentPorts ports, Optional<Integer> blockPort, String certificateSha256) {}
 
@@ -71,7 +71,7 @@ public final class NetworkChecks {
     }
   }
 
-  /** Checks both ports of an agent, on the route that transfers take. */
+  /** Checks the control port and the block port of an agent, on the route that transfers take. */
   public static List<CheckResult> agent(AgentAddress agent, Proxies proxies) {
     SSLSocketFactory trust =
         LeafCertificateTrust.pinned(agent.certificateSha256()).getSocketFactory();

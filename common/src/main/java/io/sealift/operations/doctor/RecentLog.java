@@ -10,8 +10,7 @@ public final class RecentLog {
   public static final RecentLog OF_PROCESS = new RecentLog();
 
   /**
-   * The length at which a line is cut. It is far more than a report shows, so a secret that the cut
-   * has made unrecognizable is never shown.
+   * The length at which a stored log line is truncated. Truncation could split a secret so that redaction misses it, so this limit is far beyond the part of a line that a diagnosis shows.
    */
   private static final int MAX_CHARACTERS = 4_000;
 

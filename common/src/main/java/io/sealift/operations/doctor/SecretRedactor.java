@@ -44,7 +44,7 @@ public final class SecretRedactor {
               "(\\b(?:Bearer|Basic) )[^\\s\"]+",
               "(?i)((?:" + WORDS + ")[\\w-]{0,20}+(?<!file)(?:=|\": ?))(?:\"[^\"]*\"|\\S+)",
               "(?i)(\\b(?:x-[\\w-]{1,20}-token|cookie): )\\S+",
-              // Our tokens and the recovery key, and those of Vault and AWS.
+              // Matches Sealift's tokens and recovery keys, Vault tokens and AWS key ids.
               "()\\b(?:sl1\\.|slr1-|sealift(?:-session|-link|-login)?1\\.|hv[sbr]\\.|A[KS]IA)[^\\s\"]{12,}",
               // Secrets of access keys, tickets and generated passwords. Ids are too short to
               // match, and hiding a digest does little harm.
@@ -58,7 +58,7 @@ public final class SecretRedactor {
       new ConcurrentSkipListSet<>(
           Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
-  /** Learns the secrets among these variables or settings, by their names. */
+  /** Registers secrets to redact from these environment variables or settings. A value counts as a secret if its name contains a word such as "password" or "token". */
   public void learn(Map<?, ?> values) {
     values.forEach(
         (key, value) -> {
@@ -77,7 +77,7 @@ public final class SecretRedactor {
         });
   }
 
-  /** Learns a file with one secret, or with lines {@code name = secret}. */
+  /** Registers a file's content for redaction. The file holds one secret, or lines of the form {@code name = secret}. */
   public void learn(Path file) {
     try {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Accounts, access keys, sessions, quotas, resource groups and webhooks. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for accounts, access keys, sessions, quotas, resource groups and webhooks. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class AccountApi {
   public static final ApiRoute<Empty, AccountsJson> LIST_ACCOUNTS =
       ApiRoute.get("/v1/accounts", AccountsJson.class);
@@ -72,7 +72,7 @@ public final class AccountApi {
 
   /**
    * @param scope absent if the key has all rights of its account
-   * @param lastUsedAt up to an hour before the last use; absent if it was never used
+   * @param lastUsedAt when the key was last used, up to an hour too early; absent if it was never used
    * @param kafka true if the key has a certificate for Kafka
    */
   public record AccessKeyJson(
@@ -85,13 +85,13 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param allow by default, the key has all rights of its account
-   * @param regions limits allow to these regions
-   * @param images limits allow to these names, as {@code web} or {@code ACCOUNT/web}
+   * @param allow the only kind of work that the key may do; by default, the key has all rights of its account
+   * @param regions limits the permission in {@code allow} to these regions
+   * @param images limits the permission in {@code allow} to these names, as {@code web} or {@code ACCOUNT/web}
    * @param expiresInSeconds by default, the key does not expire
    * @param description up to 64 characters, such as the name of the key's host
    * @param kafka true for a Kafka producer: the key gets a certificate, and the account a topic
-   *     with its events. Excludes allow
+   *     with its events. Cannot be combined with {@code allow}
    */
   public record AccessKeyRequest(
       Optional<KeyPermission> allow,
@@ -102,20 +102,18 @@ public final class AccountApi {
       Optional<Boolean> kafka) {}
 
   /**
-   * @param successor the key that replaces this one and inherits its holds. Without one, the key
-   *     counts as stolen: its checksums are forgotten, and retention keeps what its versions have
-   *     replaced
+   * @param successor the key that replaces this one and inherits its holds. Without a successor, the key counts as stolen: the file checksums that its imports stated are no longer trusted, and retention keeps the older versions that its imports replaced
    */
   public record DisableRequest(Optional<String> successor) {}
 
   /**
-   * @param imported the key's versions that are not withdrawn, the oldest of a name first
+   * @param imported the versions that were imported with this access key and are not withdrawn; for each name, the oldest first
    */
   public record DisabledAccessKey(String accessKeyId, List<ImportedVersion> imported) {}
 
   /**
    * @param version as {@code web:7}
-   * @param repeats an older version with the same build, which a withdrawal would take along
+   * @param repeats an older version with the same build, which would be withdrawn together with this one
    */
   public record ImportedVersion(String version, Instant importedAt, Optional<String> repeats) {}
 
@@ -179,7 +177,7 @@ public final class AccountApi {
       Optional<String> pageSecret) {}
 
   /**
-   * @param linkToken for the address {@code /console/#/link/TOKEN}
+   * @param linkToken signs a browser in to the console when it opens the address {@code /console/#/link/TOKEN}
    */
   public record SignInLinkJson(String linkToken, AccountId accountId, Instant expiresAt) {
     @Override
@@ -189,7 +187,7 @@ public final class AccountApi {
   }
 
   /**
-   * @param validitySeconds 60 to 3600, by default 900
+   * @param validitySeconds how long the bearer token is valid: 60 to 3600, by default 900
    */
   public record NewToken(Optional<Long> validitySeconds) {}
 

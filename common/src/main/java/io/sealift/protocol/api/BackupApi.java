@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The backups that the head office makes and keeps, and the recovery key. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for the backups that the head office makes and keeps, and the recovery key. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class BackupApi {
   public static final ApiRoute<Empty, BackupsJson> GET_BACKUPS =
       ApiRoute.get("/v1/backups", BackupsJson.class);
@@ -24,7 +24,7 @@ public final class BackupApi {
       ApiRoute.post("/v1/recovery-key/check", Empty.class);
 
   /**
-   * @param recoveryKey its fingerprint; absent until there is one
+   * @param recoveryKey the fingerprint of the cluster's recovery key; absent until the cluster has one
    * @param checkedAt when an administrator first opened the backups with that key
    * @param running whether a backup that an administrator has asked for is still being made
    * @param machines the head office, and then each region that has a key ring
@@ -37,9 +37,9 @@ public final class BackupApi {
 
   /**
    * @param region absent for the head office
-   * @param lastAt when its last complete backup was stored
+   * @param lastAt when the machine's last complete backup was stored
    * @param file that backup, on the coordinator's machine
-   * @param keptAt its places on other machines: regions, {@code head office}, or a directory
+   * @param keptAt where other machines keep copies of the backup: regions, {@code head office}, or a directory
    * @param reason why the state is not {@code SAFE}
    */
   public record MachineBackupJson(
@@ -50,7 +50,7 @@ public final class BackupApi {
       List<String> keptAt,
       Optional<String> reason) {
     /**
-     * The head office's name in lists of machines. Its space keeps it distinct from all region ids.
+     * The head office's name in lists of machines. It contains a space, so it cannot equal a region id.
      */
     public static final String HEAD_OFFICE = "head office";
 
@@ -104,7 +104,7 @@ public final class BackupApi {
       boolean inUse) {}
 
   /**
-   * @param offset in bytes; by default 0
+   * @param offset where to start reading the backup file, in bytes; by default 0
    */
   public record PieceQuery(Optional<Long> offset) {}
 
@@ -120,7 +120,7 @@ public final class BackupApi {
   public record NewRecoveryKey(RecoveryKeys recoveryKeys, BackupSigner signer) {}
 
   /**
-   * @param proof a signature by the recovery key
+   * @param proof a signature made with the recovery key, which shows that the administrator has that key
    */
   public record RecoveryKeyProof(String proof) {}
 

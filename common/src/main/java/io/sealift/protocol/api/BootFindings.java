@@ -3,8 +3,7 @@ package io.sealift.protocol.api;
 import java.util.Optional;
 
 /**
- * What the client's files say about the machine that starts from them. The coordinator reads no
- * disk, so it checks nothing that is left out here.
+ * The firmware and operating system that the importing client detected in its files. The coordinator cannot read disks, so it checks an import's boot facts only against these values.
  *
  * @param onlyFirmware the only firmware that can boot the system disk; absent if the disk boots
  *     both ways, or is not understood

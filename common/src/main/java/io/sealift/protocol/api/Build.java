@@ -6,8 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What makes two versions equal: their bytes, and the machine that starts from them. The same bytes
- * for another kind of machine are another build.
+ * An image's digest together with its boot mode, architecture and platform. Two versions are equal if their builds are equal, so the same bytes with another boot mode are a different build.
  */
 public record Build(
     ImageDigest digest,
@@ -26,14 +25,14 @@ public record Build(
   private static final Pattern WINDOWS =
       Pattern.compile("(?i)windows|(?<![a-z])(win[ _-]?\\d|w(in)?(xp|2k|vista))");
 
-  /** Whether a platform names Windows, in full or with a word of Proxmox such as {@code win11}. */
+  /** Whether a platform names Windows, in full or with a Proxmox OS type such as {@code win11}. */
   public static boolean isWindows(String platform) {
     // Match the lower case, which is the form that publishers sign: some non-ASCII letters become
     // ASCII in lower case.
     return WINDOWS.matcher(platform.toLowerCase(Locale.ROOT)).find();
   }
 
-  /** Whether two images have the same bytes for the same machine, however they state it. */
+  /** Whether both builds have the same digest and boot facts. An omitted boot fact equals its default, and the platform's case is ignored. */
   public boolean isSameAs(Build other) {
     return normalized().equals(other.normalized());
   }

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The doctor's results and the logs of sites. A site's own texts are in quotation marks, because it
+ * The REST routes for the doctor's results and the logs of sites. A site's own texts are in quotation marks, because it
  * may be hostile.
  */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class DiagnosisApi {
   public static final ApiRoute<Empty, RegionLogsJson> GET_REGION_LOGS =
       ApiRoute.get("/v1/regions/:region/logs", RegionLogsJson.class);
@@ -22,7 +22,7 @@ public final class DiagnosisApi {
       ApiRoute.post("/v1/regions/:region/logs", Empty.class);
 
   /**
-   * @param waiting whether a running agent has not answered the last request yet; for at most a
+   * @param waiting whether a running agent has not answered the last request for its log yet; true for at most a
    *     minute
    * @param agents the last result of each agent, the newest first; at most 8
    */
@@ -32,8 +32,8 @@ public final class DiagnosisApi {
    * @param online whether the agent works for the cluster now
    * @param answered whether this result answers the last request
    * @param at when the result reached the head office
-   * @param absences the last five, the oldest first
-   * @param log the oldest line first
+   * @param absences the agent's last five periods without contact to the head office, the oldest first
+   * @param log the agent's recent log, the oldest line first
    */
   public record AgentLogJson(
       AgentId agentId,
@@ -45,7 +45,7 @@ public final class DiagnosisApi {
       List<String> log) {}
 
   /**
-   * @param check what was checked, as one word
+   * @param check the name of the doctor's check, such as {@code disk}
    */
   public record CheckJson(
       String check, OpenEnum<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
@@ -63,7 +63,7 @@ public final class DiagnosisApi {
   }
 
   /**
-   * @param from by the site's clock, to about two minutes
+   * @param from when the agent lost contact with the head office, by the site's clock; accurate to about two minutes
    * @param reason the cause in words
    */
   public record AbsenceJson(

@@ -6,8 +6,8 @@ import io.sealift.protocol.message.UntrustedText;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The reports of hosts that follow an image. They appear in {@link NameJson}. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for the reports of hosts that follow an image. They appear in {@link NameJson}. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class FollowApi {
   public static final ApiRoute<HostReport, Empty> REPORT_HOST =
       ApiRoute.post("/v1/names/hosts", Empty.class);
@@ -19,9 +19,9 @@ public final class FollowApi {
    *
    * @param image as {@code web} or {@code ACCOUNT/web}
    * @param host 1 to 64 letters, digits, dots, hyphens and underscores
-   * @param entry the template's name and its platform, as {@code web-incus}; like host
+   * @param entry the template's name and its platform, as {@code web-incus}; in the same characters as {@code host}
    * @param hasTimer whether the host reports at least once an hour
-   * @param version that of the current template; absent if there is none
+   * @param version the image version of the host's current template; absent if there is none
    * @param error why the run has failed; at most 1000 characters
    * @param program the release of Sealift on the host
    */
@@ -41,10 +41,10 @@ public final class FollowApi {
   }
 
   /**
-   * @param entry by default, all entries of the host for this image
+   * @param entry the template to stop tracking, as {@code web-incus}; by default, all of the host's templates of this image
    */
   public record HostRemoval(String image, RegionId region, String host, Optional<String> entry) {
-    /** Returns the command that forgets all entries of the host for this image. */
+    /** Returns the command that removes the host from the list of hosts that follow this image. */
     public Remedy remedy(String purpose) {
       return Remedy.of(
           purpose, "image follow", image, "--region", region, "--stop", "--host", host);
@@ -54,7 +54,7 @@ public final class FollowApi {
   /**
    * A host's last report, compared with the versions of its image.
    *
-   * @param error quotes the host
+   * @param error why the host's last run failed, in the host's own words
    */
   public record FollowerJson(
       RegionId region,
@@ -75,7 +75,7 @@ public final class FollowApi {
     BEHIND,
     /** The host's version is withdrawn. */
     WITHDRAWN,
-    /** The host has a timer, but has not reported for three hours. */
+    /** The host runs {@code image follow} on a timer, but has not reported for three hours. */
     SILENT,
     /**
      * The host's site is offline, so the host may have taken another version since {@code

@@ -1,7 +1,7 @@
 package io.sealift.protocol.api;
 
-/** The holds by which linked disks keep their images. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes that add and remove holds. A hold protects an image from deletion while a linked disk reads from it. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class HoldApi {
 
   public static final ApiRoute<NewHold, HoldAdded> ADD_HOLD =
@@ -10,9 +10,9 @@ public final class HoldApi {
       ApiRoute.delete("/v1/images/:imageId/holds/:holdId", Empty.class);
 
   /**
-   * @param diskId a UUID in lower case, which the client chooses
-   * @param host 1 to 255 characters
-   * @param path 1 to 512 characters
+   * @param diskId identifies the linked disk: a UUID in lower case, which the client chooses
+   * @param host the machine that has the linked disk; 1 to 255 characters
+   * @param path the linked disk's file on that machine; 1 to 512 characters
    */
   public record NewHold(String diskId, String host, String path) {}
 

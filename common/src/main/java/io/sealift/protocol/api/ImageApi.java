@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Images and their snapshots. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for images and their snapshots. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class ImageApi {
   public static final ApiRoute<ListFilter, ImagesJson> LIST_IMAGES =
       ApiRoute.get("/v1/images", ImagesJson.class);
@@ -59,7 +59,7 @@ public final class ImageApi {
   public record SnapshotsJson(List<SnapshotJson> snapshots, int total) {}
 
   /**
-   * @param retentionDays 1 to 65536 days; forever by default
+   * @param retentionDays how long the snapshot should be kept: 1 to 65536 days; forever by default
    */
   public record SnapshotRetention(Optional<Integer> retentionDays) {}
 

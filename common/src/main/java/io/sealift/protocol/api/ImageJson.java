@@ -23,7 +23,7 @@ import java.util.Optional;
  *     here
  * @param ecsName its {@code ImageName} for ECS clients; absent unless that differs from the name
  * @param digest names the plain bytes of its disks; absent if it has failed. Until its import has
- *     ended, only the importer claims it
+ *     ended, it is the importing client's unverified claim
  * @param keyName {@code default}, {@code service}, the name of a key, or its id
  * @param hasOwnersKey true if a shared image has another key than the default one, and absent
  *     otherwise

@@ -18,7 +18,7 @@ public record ImageName(
   private static final Pattern FORM =
       Pattern.compile("(?:([^/]+)/)?([^/]+?)(?::([0-9]+|latest)|@([^/]*))?");
 
-  /** Returns empty if the text cannot be a name. */
+  /** Splits a text such as {@code acme/web:7} into its parts. Empty if it is not an image name. */
   public static Optional<ImageName> parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {
@@ -33,8 +33,7 @@ public record ImageName(
   }
 
   /**
-   * Whether the names of an access key's scope include a name. A name without an account matches
-   * only the holder's own images.
+   * Whether an access key's scope covers the image {@code owner/name}. A scope entry without an account matches only images of {@code holder}, the account of the access key.
    *
    * @param scope empty for all names
    */

@@ -2,7 +2,7 @@ package io.sealift.protocol.api;
 
 /** Whether an image can be used, and if not, why. */
 public enum ImageStatus {
-  /** Only for a version in a region: the rule has not created the image yet. */
+  /** The replication rule has not created the image in this region yet. Appears only in a version's list of regions. */
   MISSING,
   WAITING,
   CREATING,
@@ -18,6 +18,6 @@ public enum ImageStatus {
   CREATE_FAILED,
   /** A file of the image is missing or was altered. */
   DAMAGED,
-  /** The region's store does not have the image, or its key was given up. */
+  /** The region's store does not have the image, or an administrator has declared its key lost. */
   LOST
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param notices lines for people, about a decision that may surprise them
  * @param unfinished the other imports of this name that have not ended in this region, the newest
  *     first
- * @param toSign only in a check that knows the disks
+ * @param toSign the data that a publisher must sign; only in a check (a dry run of the import), and only if the disks are known
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -43,7 +43,7 @@ public record ImportAnswer(
     unfinished = List.copyOf(unfinished);
   }
 
-  /** What the import is, and so what its client does next. */
+  /** The coordinator's decision about an import, which tells the client what to do next. */
   public enum Outcome {
     /** The disks become a new version. Upload them. */
     NEW_VERSION,
@@ -57,12 +57,12 @@ public record ImportAnswer(
     UP_TO_DATE,
     /** A copy brings this version from another region. Follow its job. */
     COPIES,
-    /** The request has no disks, and its file is not known. Read the file, and ask again. */
+    /** The request has no disk digests, and the coordinator does not recognize the file. The client must hash the file's disks, and repeat the request with their digests. */
     DISKS_NEEDED
   }
 
   /**
-   * The version that the import would be now.
+   * The data that a publisher must sign: the owner, number and build of the version that the import would produce now.
    *
    * @param build with the boot facts that the version has or inherits
    * @param signers the fingerprints of the keys that have signed it already

@@ -31,8 +31,7 @@ import java.util.Optional;
  *     before
  * @param findings the import is refused if they contradict an inherited value, or if the disk
  *     cannot boot with {@code bootMode}
- * @param signature from {@code ssh-keygen -Y sign -n sealift}, for what a check has named in {@code
- *     toSign}. If another import has taken that number, the reason of the refusal is {@code
+ * @param signature from {@code ssh-keygen -Y sign -n sealift}, over the {@code toSign} data that a dry run of the import has returned. If another import has taken that version number, the reason of the refusal is {@code
  *     SIGNATURE_MISMATCH}
  */
 @RecordBuilder
@@ -62,12 +61,12 @@ public record ImportRequest(
     disks = List.copyOf(disks);
   }
 
-  /** Returns the build of the disks. The request must have some. */
+  /** Returns the digest of this request's disks together with its boot facts. The list of disks must not be empty. */
   public Build build() {
     return build(ImageDigest.of(disks.stream().map(Disk::digest).toList()));
   }
 
-  /** Returns the build that disks with this digest would be. */
+  /** Combines this digest with the request's boot mode, architecture and platform. */
   public Build build(ImageDigest ofDisks) {
     return new Build(ofDisks, bootMode, architecture, platform);
   }

@@ -10,8 +10,8 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
-/** Jobs, their dry runs, and the operations of agents. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for jobs, their dry runs, and the operations of agents. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class JobApi {
   public static final ApiRoute<ListFilter, JobsJson> LIST_JOBS =
       ApiRoute.get("/v1/jobs", JobsJson.class);
@@ -28,7 +28,7 @@ public final class JobApi {
   public static final ApiRoute<JobWait, JobJson> GET_JOB =
       ApiRoute.get("/v1/jobs/:jobId", JobJson.class);
 
-  /** A stream whose events each contain the job. */
+  /** The route of an event stream, in which each event carries the job's current state. */
   public static final ApiRoute<Empty, JobJson> FOLLOW_JOB =
       ApiRoute.get("/v1/jobs/:jobId/events", JobJson.class);
 
@@ -161,7 +161,7 @@ public final class JobApi {
    *
    * @param field the field of the request that causes the problem
    * @param code the code of a refusal, or of a target's failure
-   * @param reason narrows some codes, as in an error
+   * @param reason a more specific cause, for some codes
    */
   public record TargetProblem(String field, String code, String message, Optional<String> reason) {
     public TargetProblem(String field, String code, String message) {

@@ -3,8 +3,8 @@ package io.sealift.protocol.api;
 import java.util.List;
 import java.util.Optional;
 
-/** The keys that encrypt images. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for the keys that encrypt images. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class KeyApi {
   public static final ApiRoute<ListFilter, KeysJson> LIST_KEYS =
       ApiRoute.get("/v1/keys", KeysJson.class);

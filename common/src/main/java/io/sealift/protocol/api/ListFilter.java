@@ -4,8 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The query of a list. The values stay texts, because users type them and the coordinator checks
- * them. It refuses a parameter that the list does not have.
+ * The query parameters of a REST request that lists objects. Values are passed on as the user typed them: the coordinator validates them, and refuses unknown parameters.
  */
 public record ListFilter(Map<String, String> parameters) {
   public static final ListFilter NONE = new ListFilter(Map.of());
@@ -27,7 +26,7 @@ public record ListFilter(Map<String, String> parameters) {
     return with("owner", "others");
   }
 
-  /** How many of its newest versions each name shows. */
+  /** Limits the response to this many of the newest versions of each image name. */
   public ListFilter versions(int newest) {
     return with("versions", newest);
   }
@@ -48,7 +47,7 @@ public record ListFilter(Map<String, String> parameters) {
     return with("limit", most);
   }
 
-  /** Sets a parameter that has the name of a command's option. */
+  /** Returns a copy with this query parameter set. A parameter has the same name as its command-line option. */
   public ListFilter with(String name, Object value) {
     Map<String, String> more = new TreeMap<>(parameters);
     more.put(name, value.toString());

@@ -33,7 +33,7 @@ public record NameJson(
    *
    * @param allRegions whether it also covers regions that are added later
    * @param keep how many released versions stay; absent if nothing is deleted
-   * @param keepIn the regions that keep another number
+   * @param keepIn the regions that keep a different number of versions, with that number
    * @param maxWaitSeconds how long releases wait for an absent region; absent for no limit
    * @param graceSeconds the time from the expiry of a version to its deletion
    * @param manual whether a complete version waits for its release
@@ -76,7 +76,7 @@ public record NameJson(
       int versionsBehind) {}
 
   /**
-   * A public SSH key of a rule.
+   * The public SSH key of a publisher that a replication rule trusts to sign versions.
    *
    * @param fingerprint as {@code ssh-keygen -l} prints it
    * @param key its type and its base64
@@ -84,7 +84,7 @@ public record NameJson(
    */
   public record TrustedKey(String fingerprint, String key, Optional<String> name) {}
 
-  /** Returns the name with each of its remedies changed. */
+  /** Returns a copy in which {@code change} is applied to every suggested command ({@link Remedy}) of the versions. */
   public NameJson mapRemedies(UnaryOperator<Remedy> change) {
     UnaryOperator<VersionJson.VersionCopy> ofCopy =
         copy -> copy.withRemedy(copy.remedy().map(change));

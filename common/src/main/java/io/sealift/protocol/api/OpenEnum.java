@@ -9,7 +9,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  *
  * @param <T> the type of the values that this release knows; their {@code toString} is the text
  */
-@SuppressWarnings("UnusedTypeParameter") // It allows comparisons only with the right type.
+@SuppressWarnings("UnusedTypeParameter") // T allows comparisons only with the right type.
 public record OpenEnum<T>(@JsonValue String text) {
   @JsonCreator
   public OpenEnum {}

@@ -37,7 +37,7 @@ public record OperationJson(
     Optional<String> result,
     Optional<List<String>> lines)
     implements OperationJsonBuilder.With {
-  /** The work of the operation. */
+  /** The type of an operation. */
   public enum Kind {
     KEY_CREATE,
     KEY_ENABLE,

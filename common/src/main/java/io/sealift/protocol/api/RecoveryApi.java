@@ -3,8 +3,8 @@ package io.sealift.protocol.api;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps after a restore, or after the loss of the journal, a store or a key ring. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for the steps after a restore, or after the loss of the journal, a store or a key ring. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class RecoveryApi {
   public static final ApiRoute<Empty, RestoreJson> GET_RESTORE =
       ApiRoute.get("/v1/restore", RestoreJson.class);
@@ -19,7 +19,7 @@ public final class RecoveryApi {
 
   /**
    * @param dryRun report the differences, without changing anything
-   * @param adopt the unsigned entries to believe: their ids from the report of an earlier rebuild,
+   * @param adopt the catalogue entries in the store to accept although no coordinator has signed them: their ids from the report of an earlier rebuild,
    *     or {@code all}
    */
   public record Rebuild(Optional<Boolean> dryRun, Optional<List<String>> adopt) {
@@ -27,15 +27,14 @@ public final class RecoveryApi {
   }
 
   /**
-   * @param dryRun list what would be lost, without changing anything
+   * @param dryRun only list what accepting the region's current key ring would lose, without changing anything
    */
   public record AcceptKeyRing(boolean dryRun) {}
 
   /**
    * @param except the access keys and shares that stay withdrawn, by {@code accessKeyId} and {@code
    *     share}
-   * @param onlyRegions true only admits the suspended regions. Confirm again without it when they
-   *     have reported, so that no access key works before they could prove its revocation
+   * @param onlyRegions true readmits only the suspended regions, and keeps access keys and shares suspended. Confirm again without this flag after those regions have reported, because they may know of revocations that the backup lacks
    */
   public record Confirmation(Optional<List<String>> except, Optional<Boolean> onlyRegions) {}
 

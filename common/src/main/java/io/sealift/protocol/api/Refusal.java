@@ -22,7 +22,7 @@ public record Refusal(
     INVALID,
     /** The sender is unknown, or the signature is wrong. */
     UNAUTHENTICATED,
-    /** The access key is right, but waits for the confirmation of a restore. */
+    /** The access key is valid, but suspended until an administrator confirms the cluster's restore. */
     SUSPENDED,
     /** A limit or a rule forbids the request. */
     FORBIDDEN,
@@ -33,7 +33,7 @@ public record Refusal(
     CONFLICT,
     /** The request token was used before with other parameters. */
     TOKEN_REUSED,
-    /** The body has no length. */
+    /** The request has a body, but no {@code Content-Length} header. */
     LENGTH_REQUIRED,
     /** The body is too long, or the request takes none. */
     TOO_LARGE,
@@ -83,7 +83,7 @@ public record Refusal(
     return reason.code();
   }
 
-  /** Returns the text without the field and the remedy. */
+  /** Returns the reason as a sentence, without the name of the field and the suggested command. */
   public String text() {
     return reason.text().formatted(details.toArray());
   }

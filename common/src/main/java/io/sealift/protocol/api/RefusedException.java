@@ -32,7 +32,7 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(RefusalReason.CONFLICT, field, text);
   }
 
-  /** The caller lacks a right. */
+  /** Creates the refusal for a caller that lacks the required permission. */
   public static RefusedException notPermitted(String field, String text) {
     return new RefusedException(RefusalReason.NOT_PERMITTED, field, text);
   }
@@ -46,7 +46,7 @@ public class RefusedException extends RuntimeException {
     return new RefusedException(RefusalReason.UNAVAILABLE, field, text);
   }
 
-  /** Returns the same refusal with a {@link Remedy}. A text never contains a command itself. */
+  /** Returns the same refusal with a {@link Remedy}. Use it to suggest a command, instead of writing the command into the refusal's text. */
   public final RefusedException remedy(String purpose, String command, Object... arguments) {
     return new RefusedException(refusal.with(Remedy.of(purpose, command, arguments)));
   }

@@ -5,8 +5,8 @@ import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;
 
-/** Regions, their agents and the links between them. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for regions, their agents and the links between them. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class RegionApi {
   public static final ApiRoute<ListFilter, RegionsJson> LIST_REGIONS =
       ApiRoute.get("/v1/regions", RegionsJson.class);
@@ -31,11 +31,11 @@ public final class RegionApi {
 
   /**
    * @param maxTargets how many regions one copy request may name
-   * @param program that of the coordinator that answers
+   * @param program the Sealift release of the coordinator that answers
    */
   public record RegionsJson(List<RegionJson> regions, int maxTargets, ProgramJson program) {}
 
-  /** The problems that need a person are first. */
+  /** The cluster's current problems. Those that need a person's action come first. */
   public record ProblemsJson(List<Problem> problems) {}
 
   public record AgentsJson(List<AgentJson> agents) {}
@@ -50,26 +50,25 @@ public final class RegionApi {
   public record AddedRegion(RegionId region, String principal) {}
 
   /**
-   * @param force also if data would be lost
-   */
+   * @param force true removes the region even if data would be lost
+ */
   public record RemovalQuery(Optional<Boolean> force) {}
 
   /**
-   * @param force also if data would be lost
-   * @param keyRingId the key ring that the new machine gets from a backup. Any other one is given
-   *     up
+   * @param force true replaces the region's machine even if data would be lost
+ * @param keyRingId the key ring that the new machine gets from a backup. If the region had a different key ring, its keys are declared lost
    */
   public record Replacement(Optional<Boolean> force, Optional<KeyRingId> keyRingId) {}
 
   /**
-   * @param remaining a command that must still end the region's access to Kafka
+   * @param remaining a command that an administrator must still run to end the region's access to Kafka
    */
   public record RemovedRegion(RegionId region, Optional<String> remaining) {}
 
   public record RegionsChange(List<String> regions, RegionChange change) {}
 
   /**
-   * What the removal of a region costs.
+   * The data and work that would be lost or affected if the region were removed.
    *
    * @param images the number of its finished images
    * @param onlyCopies the images and single snapshots that no other region has, in words; at most

@@ -52,7 +52,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
     return TAKES_ACCOUNT.matcher(command).matches();
   }
 
-  /** Returns this remedy for an administrator, who acts for the owner's account. */
+  /** Returns this command with {@code --account OWNER} added, so that an administrator can run it for the owner. Commands that do not take the option stay unchanged. */
   public Remedy forAccount(Object owner) {
     if (!takesAccount(command) || arguments.contains(ACCOUNT)) {
       return this;
@@ -61,7 +61,7 @@ public record Remedy(String purpose, String command, List<String> arguments) {
         purpose, command, Stream.concat(arguments.stream(), Stream.of(ACCOUNT, owner)).toArray());
   }
 
-  /** Returns a sentence that ends with this remedy, for readers that take only text. */
+  /** Appends this suggested command to a message, for outputs that can carry only plain text. */
   public String after(String text) {
     return "%s; %s: sealift %s %s"
         .formatted(text, purpose, command, String.join(" ", arguments))

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A publisher's signature of a version. The coordinator has checked it. A host with {@code --trust}
- * checks it again, and believes neither the signer nor the text.
+ * checks it again, and does not rely on the fields {@code signer} and {@code text}.
  *
  * @param signer the fingerprint of the SSH key, as {@code ssh-keygen -l} prints it
  * @param signerName the key's name in the replication rule; absent if the rule does not name the

@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The joining of sites, certificates, and a coordinator's health. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for joining a site to the cluster, for certificates, and for a coordinator's health checks. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class SiteApi {
   public static final ApiRoute<Empty, CertificatesJson> LIST_CERTIFICATES =
       ApiRoute.get("/v1/certificates", CertificatesJson.class);
@@ -36,9 +36,9 @@ public final class SiteApi {
   public record CertificatesJson(boolean hasAuthority, List<CertificateJson> certificates) {}
 
   /**
-   * @param certificates in PEM
-   * @param kafka the brokers, for a site that follows the server to a new address
-   * @param recoveryKeys for a site to pin; absent until the cluster has a recovery key
+   * @param certificates the certificates of the cluster's authority, in PEM
+   * @param kafka the brokers' addresses, which a site needs after the head office has moved
+   * @param recoveryKeys the public recovery keys, for a site to encrypt its backups to; absent until the cluster has a recovery key
    */
   public record AuthorityJson(
       String certificates, String kafka, Optional<RecoveryKeys> recoveryKeys) {}
@@ -61,8 +61,8 @@ public final class SiteApi {
   }
 
   /**
-   * @param expiresInSeconds 1 to 3600, which is the default
-   * @param keyRing for the machine that uses the token: a backup under a key of its own, in base64
+   * @param expiresInSeconds how long the join token is valid: 1 to 3600, by default 3600
+   * @param keyRing a backup of the region's key ring for the joining machine, encrypted with a key that serves only this join, in base64
    * @param imagesOf the account whose images the machine's login can pull in the region; by default
    *     the region's last choice or else the caller's, and {@code none} for no login
    */
@@ -72,7 +72,7 @@ public final class SiteApi {
   }
 
   /**
-   * Asks for the access key that the token brings. Only the token's first use can create it.
+   * The part of a join request that asks for an access key, with which the machine can pull images. The key can be created only at the first use of the join token.
    *
    * @param secret for a new key: 40 random lower-case letters or digits. No response contains it,
    *     because the agent could repeat the request
@@ -86,7 +86,7 @@ public final class SiteApi {
   }
 
   /**
-   * @param publicKey of the machine: P-256, X.509 encoding in base64
+   * @param publicKey the joining machine's public key, for its certificate: P-256, X.509 encoding in base64
    */
   public record Joining(String token, String publicKey, Optional<JoiningLogin> login) {
     @Override
@@ -115,9 +115,9 @@ public final class SiteApi {
       Optional<AccountId> imagesOf) {}
 
   /**
-   * @param certificate in PEM
-   * @param keyRing as it was given for the token
-   * @param accessKeyId the earlier key that the request names, or the one with the request's secret
+   * @param certificate the joined machine's new certificate, in PEM
+   * @param keyRing the encrypted key ring backup that was supplied when the join token was created
+   * @param accessKeyId the machine's access key: the existing one that the join request named, or a new one with the request's secret
    */
   public record JoinedJson(
       RegionId region,

@@ -26,9 +26,9 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
       OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
 
   /**
-   * Plain bytes that were copied in each step of time.
+   * A target's throughput over time: the plain bytes copied in each interval of {@code stepSeconds}.
    *
-   * @param since start of the first step
+   * @param since start of the first interval
    */
   public record Rates(Instant since, long stepSeconds, List<Long> bytes) {}
 }

@@ -10,7 +10,7 @@ import io.sealift.protocol.message.SegmentFileName;
 import java.util.List;
 import java.util.Optional;
 
-/** Imports, and the tickets for uploads and downloads. */
+/** The REST routes for imports, and the tickets for uploads and downloads. */
 public final class TransferApi {
   public static final ApiRoute<ImportRequest, ImportAnswer> CREATE_IMPORT =
       ApiRoute.post("/v1/imports", ImportAnswer.class);
@@ -44,7 +44,7 @@ public final class TransferApi {
     }
   }
 
-  /** Where to upload, as users see it. */
+  /** The agent to which a client uploads an import, with a ticket for each disk. */
   public record UploadJson(
       Endpoint endpoint,
       String certificateSha256,
@@ -59,9 +59,9 @@ public final class TransferApi {
       List<SegmentFileName> sealedSegments) {}
 
   /**
-   * Where to download, as users see it.
+   * The agent from which a client downloads an image, with a ticket for each disk.
    *
-   * @param region that of the source while the image is a copy that has not finished
+   * @param region the region that serves the data; for an unfinished copy, the source region
    * @param transfer how to receive the blocks by the cluster's settings: {@code auto}, {@code
    *     plain}, {@code compact} or {@code full}
    * @param notice says that the data comes from another copy, and why

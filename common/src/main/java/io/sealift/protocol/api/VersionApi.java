@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Names, their versions, replication rules and shares. */
-@SuppressWarnings("MissingSummary") // The routes say what each record is for.
+/** The REST routes for names, their versions, replication rules and shares. */
+@SuppressWarnings("MissingSummary") // The nested request and response records need no summary.
 public final class VersionApi {
   public static final ApiRoute<ListFilter, NamesJson> LIST_NAMES =
       ApiRoute.get("/v1/names", NamesJson.class);
@@ -40,7 +40,7 @@ public final class VersionApi {
   public record NamesJson(List<NameJson> names, int total) {}
 
   /**
-   * The name under its new rule.
+   * The effects of setting or changing a replication rule.
    *
    * @param copies the copies that the rule still has to make, in each region's order
    * @param releases the complete versions that it releases at once
@@ -55,7 +55,7 @@ public final class VersionApi {
       List<PlannedCopy> regionDeletions) {}
 
   /**
-   * The rule of a name. Absent fields keep their values.
+   * Sets or changes the replication rule of an image name. Absent fields keep their values.
    *
    * @param name the name of one of your images
    * @param allRegions true for all regions, also those that are added later
@@ -105,8 +105,7 @@ public final class VersionApi {
 
   /**
    * @param image a version, as {@code web:7} or {@code web@DIGEST}, or the id of one of its images
-   * @param force releases a version also if required regions lack it; withdraws the latest version
-   *     also if no earlier one is complete, and a digest that no version has
+   * @param force true allows releasing a version that required regions lack, withdrawing the latest version although no earlier one is complete, and withdrawing a digest that no version has
    */
   public record VersionChange(String image, Optional<Boolean> force) {}
 
@@ -144,14 +143,13 @@ public final class VersionApi {
    */
   public record ImageFound(ImageJson image, List<ImageJson> copies, Optional<String> notice) {}
 
-  /** Up to 10 accounts in each list, and at least one in either. */
+  /** Adds and removes accounts with which an image is shared. Each list has up to 10 accounts, and at least one list must have one. */
   public record ImageShares(
       Optional<List<String>> addAccounts, Optional<List<String>> removeAccounts) {}
 
   /**
-   * Up to 10 accounts in each list, and at least one in either.
-   *
-   * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
+   * Adds and removes accounts with which a name, version or image is shared. Each list has up to 10 accounts, and at least one list must have one.
+ * @param image a bare name for all versions, a version as {@code web:7}, or the id of a single
    *     image
    */
   public record ShareChange(
@@ -163,7 +161,7 @@ public final class VersionApi {
   public record ShareDrop(String image) {}
 
   /**
-   * @param image the name, the version with its number, or the id
+   * @param image the object of the changed shares: a name, a version as {@code web:7}, or an image id
    */
   public record SharesChanged(String image) {}
 

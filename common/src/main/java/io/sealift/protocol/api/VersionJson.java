@@ -13,12 +13,12 @@ import java.util.Optional;
  * One version, and its state in each region.
  *
  * @param digest names the plain bytes of its disks; absent if its import has failed. Until the
- *     import has ended, only the importer claims it
+ *     import has ended, it is the importing client's unverified claim
  * @param sizeBytes the size of all its disks
  * @param deleteAt when retention deletes it, unless it is pinned before
  * @param waitsFor the required regions that do not have it yet, unless they are left out
- * @param needsUser whether it will not reach all of them by itself
- * @param rollbackObstacles the regions that keep a rollback from going to it
+ * @param needsUser whether a user must act before the version can reach all required regions
+ * @param rollbackObstacles the regions that prevent a rollback to this version
  * @param signatures the oldest first; absent if there are none
  */
 @RecordBuilder
@@ -40,7 +40,7 @@ public record VersionJson(
     Optional<List<SignatureJson>> signatures)
     implements VersionJsonBuilder.With {
 
-  /** How far a version has come. */
+  /** The lifecycle state of a version, from its import to its release or withdrawal. */
   public enum VersionState {
     /** The version is being imported. */
     CREATING,
@@ -50,7 +50,7 @@ public record VersionJson(
      * The rule requires a signature that the version lacks, so it is neither copied nor released.
      */
     UNSIGNED,
-    /** An older version is still being copied. */
+    /** The version waits for its copies to start, because an older version is still being copied. */
     WAITING,
     /** The version is being copied for its release. */
     CANDIDATE,

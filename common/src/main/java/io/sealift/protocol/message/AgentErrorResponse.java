@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * An agent's refusal that names its reason.
  *
- * @param message may have any characters
+ * @param message the agent's explanation; not sanitized, so it may contain control characters
  */
 public record AgentErrorResponse(FailureCode code, String message) {
   private record Fields(FailureCode code, Optional<String> message) {}

@@ -32,12 +32,12 @@ public sealed interface AgentMessage extends RegionMessage {
   Duration RESTING_REPEAT = Duration.ofHours(1);
 
   /**
-   * Other agents count an agent as gone after this many seconds, so a short outage costs nothing.
+   * The seconds of silence after which other agents treat an agent as gone. It is long enough that a short outage does not affect them.
    */
   int ADDRESS_SILENCE_SECONDS = 75;
 
   /**
-   * An agent runs this many attempts with a rate limit in addition to its slots. They mostly wait,
+   * How many rate-limited attempts an agent may run in addition to those in its regular slots. They mostly wait,
    * so they need memory but little processor time.
    */
   int LIMITED_BESIDE_SLOTS = 3;
@@ -62,8 +62,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * @param resting whether the agent takes tasks only after a roll call
    * @param storeTotalBytes 0 if the agent cannot tell; see also {@link StoreStatus#UNLIMITED_BYTES}
    * @param sealBytesPerSecond measured by the self-test at start
-   * @param seen the position of the agent's view. Each registration has it, so that a head office
-   *     with older files notices its loss before it counts on the agent
+   * @param seen the state of the journal that the agent's view shows. A head office that has lost newer journal records detects the loss by it, before it uses the agent
    */
   @RecordBuilder
   record AgentRegistered(
@@ -127,12 +126,11 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * A machine's claim of an agent id. It is repeated each second, until a coordinator grants it.
+   * A machine's request for the exclusive use of an agent id, which keeps a cloned machine from running as the same agent. It is repeated each second, until a coordinator approves it.
    *
-   * @param machine differs between a clone and its original
+   * @param machine identifies the machine, and differs between a clone and its original
    * @param address the machine's own address, for messages
-   * @param heldAt the address of the id's holder, from the last refusal. It marks a clone, also for
-   *     a restarted coordinator
+   * @param heldAt the address of the machine that already uses the id, if an earlier request was refused. It tells even a restarted coordinator that the sender is a clone
    */
   record IdClaimed(
       AgentId agentId, RegionId region, String machine, Endpoint address, Optional<Endpoint> heldAt)
@@ -163,7 +161,7 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * How hosts find and trust the agent, and which view it serves. Sent after each change, and then
+   * Reports which view the agent serves, and the address and public key with which hosts reach and authenticate it. Sent after each change, and then
    * every minute. The record stays when the agent stops.
    *
    * @param publicKey Ed25519; it lasts across restarts
@@ -198,7 +196,7 @@ public sealed interface AgentMessage extends RegionMessage {
   }
 
   /**
-   * The links to all regions that the agent's region fetches from. One agent of each region sends
+   * The results of probing the network links to all regions that the agent's region fetches from. One agent of each region sends
    * it.
    */
   record LinksProbed(AgentId agentId, RegionId region, List<LinkProbe> links)
@@ -209,10 +207,10 @@ public sealed interface AgentMessage extends RegionMessage {
    * failure have 32 hexadecimal digits.
    *
    * @param bootId shows whether the site is on the head office's machine
-   * @param recoveryKey the fingerprint of the pinned key; absent until there is one
-   * @param keyRing changes with the key ring; absent while the ring is missing or outdated
+   * @param recoveryKey the fingerprint of the recovery key that the site trusts; absent until there is one
+   * @param keyRing a hash that changes with the key ring; absent while the ring is missing or outdated
    * @param held the site's newest backup of the head office
-   * @param receiving the id of the next one, while it arrives
+   * @param receiving the id of the head office's backup that the site is receiving now
    * @param receivedBytes of that backup
    */
   record BackupsChecked(
@@ -237,7 +235,7 @@ public sealed interface AgentMessage extends RegionMessage {
     }
   }
 
-  /** The state and the time in the label of a backup. */
+  /** Identifies a backup of the head office that a site stores: a hash of the backed-up state, and when the backup was made. */
   record HeldBackup(String state, Instant at) {}
 
   /**
@@ -257,7 +255,7 @@ public sealed interface AgentMessage extends RegionMessage {
    * The doctor's result and the recent log. Sent on request, at the start, after an absence, and
    * when a verdict changes.
    *
-   * @param request the last request that the agent has heard, or 0
+   * @param request the number of the last request for a diagnosis that the agent has received, or 0
    * @param absences the oldest first, like the lines of the log
    */
   record SiteDiagnosed(

@@ -30,7 +30,7 @@ public class AgentRegistry {
   // The agents of each region, ordered by the time of their last registration.
   private final Map<RegionId, Map<AgentId, LastRegistration>> regions = new TreeMap<>();
 
-  /** For a region that was removed, registrations count only after this time. */
+  /** For each region that was removed or got a new machine, the time before which its agents' registrations are ignored. */
   private final Map<RegionId, Instant> admitted = new HashMap<>();
 
   private final Map<RegionId, UpgradeNeeded> unusable = new HashMap<>();
@@ -62,14 +62,14 @@ public class AgentRegistry {
     }
   }
 
-  /** Records a message that this release cannot use. Its region is not offline, but too new. */
+  /** Records that a region has sent a message that needs a newer Sealift release, so that users see the need for an upgrade instead of an offline region. */
   public synchronized void recordNewerRelease(
       RegionId region, NewerReleaseException why, Instant at) {
     String reason = "for region %s, the head office %s".formatted(region, why.getMessage());
     unusable.put(region, new UpgradeNeeded(reason, at));
   }
 
-  /** Names the release that the region's recent messages need, if it is a newer one. */
+  /** Returns a message that names the release to upgrade to, if the region has recently sent messages that this release cannot read. */
   public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
     return Optional.ofNullable(unusable.get(region))
         .filter(last -> admits(region, last.at()))
@@ -91,7 +91,7 @@ public class AgentRegistry {
     return isGone;
   }
 
-  /** Records that an agent does not answer. The mark lasts until its next registration. */
+  /** Records that an agent does not answer, by backdating its last registration to {@code time}. Its next registration undoes this. */
   public synchronized void silentSince(AgentName agent, Instant time) {
     Map<AgentId, LastRegistration> known = regions.getOrDefault(agent.region(), new HashMap<>());
     known.computeIfPresent(
@@ -103,7 +103,7 @@ public class AgentRegistry {
   }
 
   /**
-   * Notes a roll call: shortens the timeout of the region's resting agents to that of busy ones.
+   * Records that a roll call was sent to the region. Its resting agents must now register within the short timeout of busy agents, or they count as gone.
    *
    * @return whether any resting agent was not called yet
    */
@@ -142,7 +142,7 @@ public class AgentRegistry {
     return Instant.MAX.equals(admitted.get(region));
   }
 
-  /** Whether a message of this time counts. Those from before a region's removal never do. */
+  /** Whether to accept a message that the region sent at this time. Messages from before the region's removal, or the replacement of its machine, are ignored. */
   public synchronized boolean admits(RegionId region, Instant at) {
     return !at.isBefore(admitted.getOrDefault(region, Instant.MIN));
   }

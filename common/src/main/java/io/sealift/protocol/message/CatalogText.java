@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * @param value at most {@link #MAX_CHARACTERS} characters
  */
 public record CatalogText(@JsonValue String value) {
-  /** Enough for 20 tags and 17 disks of the longest form. */
+  /** The maximum length of a catalogue entry. It is enough for 20 tags and 17 disks, with all values at their maximum length. */
   public static final int MAX_CHARACTERS = 32_768;
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -21,7 +21,7 @@ public record CatalogText(@JsonValue String value) {
     }
   }
 
-  // Names and tags must not be logged.
+  // Omits the text, because it contains users' image names and tags, which must not be logged.
   @Override
   public String toString() {
     return "CatalogText[%d characters]".formatted(value.length());

@@ -16,7 +16,7 @@ public record CheckResult(
   public enum Verdict {
     OK,
     FAILED,
-    /** Also used for verdicts that only a newer release knows. */
+    /** The check could not run. Also used for verdicts that only a newer release knows. */
     @JsonEnumDefaultValue
     NOT_CHECKED
   }

@@ -33,8 +33,7 @@ public record CopyTargetRequest(
     @JsonView(Hint.class) Optional<String> baseId)
     implements CopyTargetRequestBuilder.With {
   /**
-   * Marks fields that change nothing in the result. A request that is repeated with the same token
-   * may have other values there.
+   * A Jackson view that marks request fields which do not affect the resulting image. A retry with the same request token may change these fields, and still counts as the same request.
    */
   public interface Hint {}
 

@@ -45,10 +45,10 @@ public sealed interface DirectiveMessage {
    * new key replaces the old one.
    *
    * @param publicKey Ed25519, X.509 encoding in base64
-   * @param at the time for tickets, which never jumps
+   * @param at the monotonic time by which tickets expire
    * @param wallClock the coordinator's time of day; absent if it is about {@code at}
-   * @param confirmed the time of day that elapsed time confirms; absent if it is the wall clock's
-   * @param release the coordinator's, so that a newer agent can send only what it reads
+   * @param confirmed a time that has certainly been reached, even if the wall clock has jumped ahead; absent if it equals the wall clock
+   * @param release the coordinator's Sealift release, so that a newer agent can avoid messages that the coordinator cannot read
    */
   record TicketKey(
       String coordinatorId,
@@ -58,17 +58,16 @@ public sealed interface DirectiveMessage {
       Optional<Instant> confirmed,
       ReleaseNumber release)
       implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "ticket-key/";
 
     /**
-     * A coordinator's ticket key is removed if it stays silent for this many announcements of
-     * another coordinator.
+     * A silent coordinator's public key for tickets is removed after another coordinator has published its own key this many times, once per minute.
      */
     public static final int MISSED_ANNOUNCEMENTS = 6;
 
     /**
-     * Returns a copy with the wall-clock time and the confirmed time. Redundant times are left out,
+     * Returns a copy with the wall-clock time {@code now}, and with {@code sure}, a time that has certainly been reached even if the clock has jumped ahead. Redundant times are left out,
      * so that the usual message stays small.
      */
     public TicketKey with(Instant now, Instant sure) {
@@ -87,7 +86,7 @@ public sealed interface DirectiveMessage {
   /** The only store that a region's agents may use. */
   record StoreAccepted(RegionId region, StoreId storeId, ClusterId clusterId)
       implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "store/";
 
     @Override
@@ -101,7 +100,7 @@ public sealed interface DirectiveMessage {
    * the right is restored, or when the last ticket that may need it has expired.
    */
   record RightWithdrawn(AccessRight right) implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "withdrawn/";
 
     @Override
@@ -119,7 +118,7 @@ public sealed interface DirectiveMessage {
    *
    * @param ringId empty while the region has none. The first ring that an agent reports becomes the
    *     region's
-   * @param givenUpAt when an administrator last gave up keys of the region
+   * @param givenUpAt when an administrator last declared keys of the region lost
    * @param inOrder whether the journal knows of no problem with the ring
    * @param mayDestroy whether agents may destroy keys. False while a restore waits for its
    *     confirmation
@@ -153,14 +152,14 @@ public sealed interface DirectiveMessage {
   /**
    * A key as the journal knows it. Agents compare their key ring with it.
    *
-   * @param description has no text of the owner
-   * @param lostVersions the versions that were given up. Their numbers are never used again
-   * @param givenUpAt the record counts only while {@link KeyRingAccepted} has the same time
+   * @param description the key's metadata, without the owner's free-text description
+   * @param lostVersions the key versions that an administrator has declared lost. Their numbers are never used again
+   * @param givenUpAt when keys of the region were last declared lost. This record is valid only while {@link KeyRingAccepted} has the same time
    */
   record KeyKnown(
       KeyDescription description, List<Integer> lostVersions, Optional<Instant> givenUpAt)
       implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "key/";
 
     public KeyKnown {
@@ -195,7 +194,7 @@ public sealed interface DirectiveMessage {
    */
   record AgentAddress(AgentMessage.AgentRegistered agent, boolean silent)
       implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "address/";
 
     @Override
@@ -213,9 +212,9 @@ public sealed interface DirectiveMessage {
     }
   }
 
-  /** Agents refuse the agents of this region. The record is removed if the name is added again. */
+  /** The region was removed from the cluster, so all other agents must refuse its agents. The record is removed if the name is added again. */
   record RegionRemoved(RegionId region) implements DirectiveMessage {
-    /** The prefix of the keys of these records. */
+    /** The prefix of the Kafka record keys for this type of directive. */
     public static final String KIND = "removed/";
 
     @Override

@@ -28,10 +28,10 @@ public record JobEventMessage(
   /** The type of the event about a damaged snapshot. */
   public static final String DAMAGE = "io.sealift.snapshot.damaged";
 
-  /** The type of the events with the bytes of a running target. */
+  /** The type of the events that report how many bytes a running target has copied. */
   public static final String PROGRESS = "io.sealift.target.progress";
 
-  /** The type of the answer to a request that has changed nothing. */
+  /** The type of the event that reports a refused request. */
   public static final String REFUSAL = "io.sealift.job.refused";
 
   public JobEventMessage {

@@ -4,20 +4,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The terms that have led to the journal's present position, like Kafka's list of leader epochs.
- * Sites, the engine and coordinators all detect lost decisions with {@link #lacks}, so a site
- * refuses a view exactly when it can prove a loss.
+ * The journal's current state and the terms that led to it, like Kafka's list of leader epochs. A term is a period in which one coordinator owned the engine. Sites and the head office use {@link #lacks} to detect that the journal has lost decisions which they have already seen.
  *
  * @param earlier the ended terms, the oldest first
  */
 public record JournalHistory(JournalPosition end, List<Term> earlier) {
   /**
-   * The most terms that a history keeps. Older ones are dropped, because each view carries the
+   * The maximum number of terms (periods in which one coordinator owned the engine) that a history keeps. Older ones are dropped, because each view carries the
    * whole list.
    */
   public static final int MOST_TERMS = 100;
 
-  /** The time in which one coordinator owned the engine, and its last revision. */
+  /** The time in which one coordinator owned the engine, and the journal's last revision in that time. */
   public record Term(String id, long revision) {}
 
   public JournalHistory {
@@ -26,14 +24,13 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
   }
 
   /**
-   * Whether the position has decisions that this history does not have. Positions from before a
-   * restore never count, because the restore has already dealt with their loss.
+   * Whether this journal has lost decisions: true if {@code seen}, a state of the journal that a site or coordinator has observed, is not part of this history. States from before the last restore give false, because the restore has already handled that loss.
    */
   public boolean lacks(JournalPosition seen) {
     if (seen.journal() != end.journal()) {
       return seen.journal() > end.journal();
     }
-    // A site that was away for long may name a dropped term, which must raise no false alarm.
+    // Do not report a loss if the seen state is older than all that this truncated history keeps, as happens when a site was offline for long.
     boolean mayBeDropped =
         earlier.size() == MOST_TERMS && seen.revision() < earlier.get(0).revision();
     return !mayBeDropped

@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param <M> the family
  */
 public final class JsonMessageCodec<M> {
-  /** The only version so far, for all families. */
+  /** The value of the field {@code version} in every message. No other version exists yet. */
   public static final int VERSION = 1;
 
   private static final String VERSION_FIELD = "version";
@@ -43,17 +43,16 @@ public final class JsonMessageCodec<M> {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), false);
   }
 
-  /** Creates a codec that reads like {@link PeerJson#readWhole}. */
+  /** Creates a codec that refuses a peer's message with unknown fields, and reports that it needs a newer release. */
   public static <M> JsonMessageCodec<M> whole(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family), true);
   }
 
   /**
-   * Creates a codec for texts that only {@link #encode} writes. It is like {@link #whole}, but does
-   * not look for duplicate fields. That check takes a tenth of the decoding time.
+   * Creates a codec for texts that only {@link #encode} writes. It refuses unknown fields, but does not look for duplicate fields, because that check takes a tenth of the decoding time.
    */
   public static <M> JsonMessageCodec<M> withoutDuplicateCheck(Class<M> family) {
-    // ObjectReader.without cannot switch this feature off.
+    // Build a new parser factory, because ObjectReader.without cannot switch off duplicate detection.
     JsonFactory parsers =
         StrictJson.mapper()
             .getFactory()
@@ -63,7 +62,7 @@ public final class JsonMessageCodec<M> {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(family).with(parsers), true);
   }
 
-  /** Creates a codec that reads like {@link PeerJson#read}. */
+  /** Creates a codec that ignores unknown fields, for messages from peers that may run a newer release. */
   public static <M> JsonMessageCodec<M> lenient(Class<M> family) {
     return new JsonMessageCodec<>(StrictJson.lenient(family), true);
   }
@@ -122,13 +121,12 @@ public final class JsonMessageCodec<M> {
     }
   }
 
-  @SuppressWarnings("unchecked") // The reader was created for this family.
+  @SuppressWarnings("unchecked") // The reader was created for the type M.
   private M read(byte[] fields) throws IOException {
     return isFromPeer ? (M) PeerJson.read(fields, reader) : reader.readValue(fields);
   }
 
-  // Most messages begin with the version. They are read without a tree of all fields, which takes
-  // half of the time.
+  // Strips the version field from the start of a message. The rest can then be parsed directly, without a JSON tree, in half the time.
   private static byte[] withoutVersion(byte[] bytes) {
     byte[] fields = Arrays.copyOfRange(bytes, START.length - 1, bytes.length);
     fields[0] = '{';

@@ -47,7 +47,7 @@ public record KeyDescription(
     return withVersion(other.version).withRotation(other.rotation);
   }
 
-  /** Returns the same key, with a deletion that is not before this time. */
+  /** Returns a copy in which a scheduled deletion is postponed to this time, if it was due earlier. */
   public KeyDescription notDeletedBefore(Instant time) {
     return deletionAt.filter(time::isAfter).isEmpty()
         ? this

@@ -24,7 +24,7 @@ public enum KeyState {
     return failure;
   }
 
-  /** The state in messages, after "the key is". */
+  /** Returns the state as words that complete the sentence "the key is ...". */
   public String words() {
     return words;
   }

@@ -14,7 +14,7 @@ public class MessageFormatException extends Exception {
     super(reason, cause);
   }
 
-  /** Present if the message is not malformed, but needs a newer release. */
+  /** Returns the cause if the message was refused only because it needs a newer Sealift release; otherwise empty. */
   public Optional<NewerReleaseException> newer() {
     return NewerReleaseException.in(this);
   }

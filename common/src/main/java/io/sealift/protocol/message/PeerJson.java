@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * cannot pass as a newer release.
  */
 public final class PeerJson {
-  /** Names the oldest release that may use a message or a file. */
+  /** The JSON field that names the oldest Sealift release that may use a message or a file. */
   public static final String NEEDS_RELEASE = "needsRelease";
 
   private PeerJson() {}
@@ -40,7 +40,7 @@ public final class PeerJson {
     return type.cast(read(json, StrictJson.lenient(type)));
   }
 
-  /** Reads with a reader of {@link StrictJson}. */
+  /** Parses one value with the given Jackson reader. Reports a field, type or enum constant that the reader rejects as unknown with a {@link NewerReleaseException}. */
   static Object read(byte[] json, ObjectReader reader) throws IOException {
     requireRelease(json);
     try {
@@ -76,7 +76,7 @@ public final class PeerJson {
    * @throws NewerReleaseException if it names a newer release than this program, or no valid one
    */
   public static void requireRelease(byte[] json) throws IOException {
-    // Nearly no text has the field, and this search costs much less than a second parse.
+    // Skip parsing unless the field's name occurs in the JSON. The field is rare, and a substring search is much cheaper than parsing twice.
     if (!new String(json, StandardCharsets.ISO_8859_1).contains(NEEDS_RELEASE)) {
       return;
     }

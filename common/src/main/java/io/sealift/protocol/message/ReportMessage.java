@@ -21,7 +21,7 @@ public sealed interface ReportMessage extends RegionMessage {
 
   /** A report about one attempt at a task. */
   sealed interface AttemptReport extends ReportMessage {
-    /** The task as it was published. */
+    /** The header of the task that the attempt works on, exactly as the engine published it. */
     TaskHeader head();
 
     AttemptId attempt();
@@ -122,7 +122,7 @@ public sealed interface ReportMessage extends RegionMessage {
     }
   }
 
-  /** The check has ended. A snapshot without a problem is intact. */
+  /** The result of checking snapshots for damage. Snapshots that {@code problems} does not list are intact. */
   record SnapshotsVerified(
       TaskHeader head,
       AttemptId attempt,
@@ -139,14 +139,14 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * The described state of the key is durable. Also sent for keys that a region creates by itself,
+   * A key was created or changed, and its new state is saved in the key ring. Also sent for keys that a region creates by itself,
    * with a task id from the agent.
    */
   record KeyChanged(TaskHeader head, AttemptId attempt, AgentId agentId, KeyDescription key)
       implements AttemptReport {}
 
   /**
-   * Some of the region's keys, and some of the snapshots in its store. The pages of an attempt are
+   * One page of the list of a region's keys and stored snapshots, which an agent sends for a rebuild. The pages of an attempt are
    * in the order of the snapshots' ids. Each snapshot is either in {@code snapshots} or in {@code
    * problems}.
    *
@@ -170,7 +170,7 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * All keys and all snapshots of the region were reported before.
+   * Ends the listing for a rebuild: the preceding {@link ManifestPage} reports have covered all keys and snapshots of the region.
    *
    * @param last the last snapshot in the store
    */
@@ -192,9 +192,7 @@ public sealed interface ReportMessage extends RegionMessage {
   }
 
   /**
-   * Proves that a version number was used: an entry of the site's view that mentions a higher
-   * version, for example a deleted one. That number may be in no manifest, so the agent sends these
-   * entries before {@link ManifestsRead}.
+   * Tells a rebuild about a version number that is already used, but may be in no manifest, for example because the version was deleted. The proof is an entry of the site's view that a coordinator has signed. Sent before {@link ManifestsRead}.
    *
    * @param entry the text of a signed image
    */
@@ -202,7 +200,7 @@ public sealed interface ReportMessage extends RegionMessage {
       implements ReportMessage {}
 
   /**
-   * A list of revocations in the site's view. The agent sends each before {@link ManifestsRead}.
+   * Returns a signed list of revoked rights from the site's view to the head office, which may have lost them in a restore. Sent before {@link ManifestsRead}.
    */
   record RevocationsSeen(AgentId agentId, RegionId region, SignedRevocations revocations)
       implements ReportMessage {}
@@ -215,14 +213,13 @@ public sealed interface ReportMessage extends RegionMessage {
    * An agent has compared its key ring with the directives. It repeats the report while they
    * differ.
    *
-   * @param givenUpAt the time in the directives. A report from before a later give-up is ignored
+   * @param givenUpAt when keys of the region were last declared lost, as far as the agent knows. The report is ignored if that has happened again since
    * @param ring empty if the agent finds no ring, or cannot open it
    * @param problem one line: why the agent cannot use its ring at all
    * @param stopping whether the agent does not start because of the problem
    * @param backupSigner the public key of the ring's backups; empty if the agent cannot use its
    *     ring
-   * @param hasSnapshots whether the store has any. Any report may be the first one that a new
-   *     journal gets
+   * @param hasSnapshots whether the store has snapshots. Every report states it, because a new journal must learn it from the first report that it gets
    */
   @RecordBuilder
   record KeyRingChecked(

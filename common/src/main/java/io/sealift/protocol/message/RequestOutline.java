@@ -19,7 +19,7 @@ public record RequestOutline(boolean cancels, Optional<RequestToken> token) {
   private static final RequestOutline NOTHING = new RequestOutline(false, Optional.empty());
 
   /**
-   * Reads the outline of a record's value. It is empty if the value is not a JSON object, or is too
+   * Extracts the request token from a Kafka record's value, and whether the record cancels a job. Finds neither if the value is not a JSON object, or is too
    * large.
    */
   public static RequestOutline of(byte[] value) {
@@ -38,7 +38,7 @@ public record RequestOutline(boolean cancels, Optional<RequestToken> token) {
   }
 
   /**
-   * Reads a cancel. Empty for any other record.
+   * Parses a Kafka record's value as a request to cancel a job. Empty if it is another kind of request.
    *
    * @throws MessageFormatException if the record is meant as a cancel, but is not valid
    */

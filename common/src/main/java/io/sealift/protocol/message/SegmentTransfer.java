@@ -3,8 +3,7 @@ package io.sealift.protocol.message;
 import java.util.Optional;
 
 /**
- * Announces the upload or the download of one segment at an agent's control port. The bytes then
- * cross the block port, sealed with the key.
+ * The messages with which a client sets up the upload or the download of one segment at an agent's control port. The data then goes through the block port, encrypted with a key that the client chose.
  */
 public final class SegmentTransfer {
   /** Start of the {@code Authorization} header at the block port. The transfer's id follows. */
@@ -34,14 +33,14 @@ public final class SegmentTransfer {
   public record SegmentList(String hashes) {}
 
   /**
-   * What the agent answers.
+   * The agent's response when it is ready to transfer the segment.
    *
    * @param endpoint the agent's block port
    * @param transferId allows one request there, within a minute
    */
   public record Ready(Endpoint endpoint, String transferId) {
     public Ready {
-      // The id goes into the head of a request, and the agent may be hostile.
+      // Validate the id, because the client puts it into an HTTP header, and the agent may be hostile.
       if (!transferId.matches("[a-z0-9-]{1,64}")) {
         throw new IllegalArgumentException("the id of the transfer is malformed");
       }

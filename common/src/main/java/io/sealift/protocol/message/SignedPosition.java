@@ -1,8 +1,8 @@
 package io.sealift.protocol.message;
 
-/** A position with a coordinator's signature. It proves that the journal once had that state. */
+/** A {@link JournalPosition} with a coordinator's signature. It proves that the journal once had that state. */
 public record SignedPosition(JournalPosition position, String signature) {
-  /** The signature covers this purpose and the position's text. */
+  /** The domain separation label that is signed together with the journal position. */
   public static final String PURPOSE = "sealift/1/journal-position";
 
   private static final int MAX_CHARACTERS = 128;

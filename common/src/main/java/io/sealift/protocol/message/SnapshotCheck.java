@@ -17,7 +17,7 @@ public record SnapshotCheck(
     DiskDigest digest,
     int firstSegment,
     int endSegment) {
-  /** Takes the place of a job's id in the tasks of a region's scrub. They use no agent's slot. */
+  /** The placeholder job id for the tasks of a scrub, which belong to no job. These tasks do not occupy a slot of the agent. */
   public static final CopyJobId SCRUB = new CopyJobId("j-scrub");
 
   public static SnapshotCheck of(CommittedSnapshot snapshot, DiskDigest digest) {

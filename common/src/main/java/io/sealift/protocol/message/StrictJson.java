@@ -77,7 +77,7 @@ public final class StrictJson {
   }
 
   /**
-   * Like {@link #read}, but {@link #lenient}.
+   * Parses one value, and ignores unknown fields.
    *
    * @throws JsonProcessingException if the JSON is malformed, is {@code null}, or does not fit the
    *     type
@@ -105,7 +105,7 @@ public final class StrictJson {
     }
   }
 
-  /** Like {@link #bytes}, as a text. */
+  /** Serializes one of this program's own types as a JSON string. */
   public static String text(Object value) {
     return new String(bytes(value), StandardCharsets.UTF_8);
   }
@@ -149,7 +149,7 @@ public final class StrictJson {
     return mapper;
   }
 
-  /** Returns the types that JSON can hold for a sealed interface. */
+  /** Returns the concrete subtypes of a sealed interface that can appear in JSON. */
   public static Stream<Class<?>> typesOf(Class<?> family) {
     return Arrays.stream(family.getPermittedSubclasses())
         .filter(type -> !type.isAnnotationPresent(JsonTypeInfo.class))

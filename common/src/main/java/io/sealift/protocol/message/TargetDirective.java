@@ -8,14 +8,14 @@ import java.util.Optional;
  * @param maxBytesPerSecond the most that one agent may transfer for this target; empty for no limit
  */
 public record TargetDirective(State state, Optional<Long> maxBytesPerSecond) {
-  /** Runs without a limit. */
+  /** The default directive: the target runs, without a rate limit. */
   public static final TargetDirective RUN = new TargetDirective(State.RUN, Optional.empty());
 
   /** Whether the target's attempts may run. */
   public enum State {
     RUN,
     PAUSED,
-    /** Also used for a failed target, because its data is no longer needed. */
+    /** Agents must end the target's attempts. Also used for a failed target, because its data is no longer needed. */
     CANCELLED
   }
 }

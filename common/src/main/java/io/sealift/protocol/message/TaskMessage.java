@@ -68,7 +68,7 @@ public sealed interface TaskMessage {
       Optional<SnapshotId> base,
       Optional<Patch> patch)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
-    /** Returns the same task, for which all blocks are transferred. */
+    /** Returns a copy of this task that reuses no older version, so that all blocks are transferred. */
     public CopySegment withoutBase() {
       return withBase(Optional.empty());
     }
@@ -81,7 +81,7 @@ public sealed interface TaskMessage {
   }
 
   /**
-   * The patch of a {@link CopySegment}.
+   * The options for a {@link CopySegment} task that may receive its blocks as a patch.
    *
    * @param sourceHasBase whether the patch may use any bytes of the base, because the source may
    *     read it anyway
@@ -99,7 +99,7 @@ public sealed interface TaskMessage {
   /**
    * Delete these snapshots from the region's store.
    *
-   * @param unfinished those of them that must stay if they have a manifest
+   * @param unfinished the snapshots that are deleted only because they seem unfinished; the agent keeps any of them that has a manifest
    */
   record DeleteSnapshots(TaskHeader head, List<SnapshotId> snapshots, List<SnapshotId> unfinished)
       implements TaskMessage {
@@ -149,7 +149,7 @@ public sealed interface TaskMessage {
   record ReadManifests(TaskHeader head, Optional<SnapshotId> after) implements TaskMessage {}
 
   /**
-   * A task that only a newer release can do. It is never written.
+   * An agent's placeholder for a received task that only a newer release can parse. It is never written to Kafka.
    *
    * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
    */

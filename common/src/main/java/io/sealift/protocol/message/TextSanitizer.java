@@ -3,7 +3,7 @@ package io.sealift.protocol.message;
 import java.util.regex.Pattern;
 
 /**
- * Text from other people or programs that users read, for example an agent's reason, a tag or a
+ * Replaces dangerous characters in text from other people or programs that users read, for example an agent's reason, a tag or a
  * description. Some characters control a terminal or change the order of a line, so that a reader
  * sees something else. These are control characters (also those above ASCII, such as U+009B), line
  * separators, bidirectional marks and invisible characters. The joiners of Persian words and of

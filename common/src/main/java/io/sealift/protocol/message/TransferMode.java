@@ -12,14 +12,13 @@ public enum TransferMode {
   AUTO,
   /** Sends the changed blocks whole, never as a patch. */
   PLAIN,
-  /** Always as a patch, if the region has an older version. */
+  /** Always sends a patch, if the region has an older version. */
   COMPACT,
-  /** Whole blocks, and all of them, also if the region has an older version. */
+  /** Sends all blocks whole, even if the region has an older version. */
   FULL;
 
   /**
-   * Returns why a user may not choose this mode under a setting: it would show the network or the
-   * sender more than the setting does.
+   * Returns an error message if the cluster's setting {@code copy.transfer} forbids this mode. Compression and the reuse of older versions leak information about the content, so a user may not choose a mode that leaks more than the configured one.
    */
   public Optional<String> refusalUnder(TransferMode setting) {
     return this == FULL || this == setting || setting == AUTO || setting == COMPACT

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Map;
 
-/** Keeps what a newer release has added to a file that this release changes. */
+/** Preserves the JSON fields that a newer Sealift release has added to a file, when this release rewrites the file. */
 public final class UnknownFields {
   private UnknownFields() {}
 

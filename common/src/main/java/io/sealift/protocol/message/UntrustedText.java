@@ -8,11 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Free text from a site or a host. Either may be hostile, and users run the commands that Sealift
- * advises. So this text joins a sentence only in quotation marks, and after its author. Even {@link
- * #toString} has both, so a careless concatenation is safe. JSON has the plain text.
+ * Free text from a site or a host. A hostile machine could make its text look like Sealift's own advice to run a command. So messages show the text only in quotation marks, after the name of its author. Even {@link #toString} does this, so a careless concatenation is safe. JSON has the plain text.
  *
- * @param text for its author's own use, and for logs; never for a sentence
+ * @param text the unquoted text, for logs and for the machine that wrote it; never put it into a message directly
  */
 public record UntrustedText(@JsonValue String text) {
   /**
@@ -55,13 +53,13 @@ public record UntrustedText(@JsonValue String text) {
     text = TextSanitizer.of(text);
   }
 
-  /** Returns {@code region north reports: "…"}. */
+  /** Quotes the text as a region's statement: {@code region north reports: "…"}. */
   public String by(RegionId region) {
     return by("region " + region);
   }
 
   /**
-   * Returns {@code AUTHOR reports: "…"}.
+   * Quotes the text after its author: {@code AUTHOR reports: "…"}.
    *
    * @param author starts with its kind, as {@code host pve1}, because a host may be named Sealift
    */
@@ -74,7 +72,7 @@ public record UntrustedText(@JsonValue String text) {
     return quoted(text);
   }
 
-  /** Returns {@code region north reports: "…", "…"}. */
+  /** Quotes several texts of one region: {@code region north reports: "…", "…"}. */
   public static String allBy(RegionId region, List<UntrustedText> texts) {
     return texts.stream()
         .map(one -> quoted(one.text))
@@ -82,14 +80,13 @@ public record UntrustedText(@JsonValue String text) {
   }
 
   /**
-   * Shows a value that a site or a host has chosen, such as a path. The sentence or the label must
-   * say what it is. A single word needs no marks, because it cannot be a command with arguments.
+   * Formats an untrusted value from a site or host, such as a path, for a message. The value is put in quotation marks unless it is a single word, which cannot be mistaken for a command to run. The surrounding message must say what the value is.
    */
   public static String value(String text) {
     return isWord(text) ? text : quoted(text);
   }
 
-  /** Whether {@link #value} shows the text as it is. */
+  /** Whether the text is a single word of harmless characters, which is safe to show without quotation marks. */
   public static boolean isWord(String text) {
     return WORD.matcher(text).matches();
   }

@@ -11,7 +11,7 @@ public record WriteProblem(Target target, WriteRefusal cause) {
   /** The places that an agent writes, the most important first. They may share one disk. */
   public enum Target {
     BUCKET,
-    /** With a bucket, this directory holds the scratch files and the saved view. */
+    /** The store's local directory. If the store is an S3 bucket, the directory holds the scratch files and the saved view. */
     STORE,
     KEY_RING,
     AUDIT_LOG,

@@ -1,7 +1,7 @@
 package io.sealift.protocol.view;
 
 /**
- * Orders the decisions about one name. It is the same for all regions and accounts.
+ * A logical timestamp that orders the decisions about one image name, such as withdrawals and rollbacks. It is the same for all regions and accounts.
  *
  * @param journal when the journal was created, restored or rebuilt, in milliseconds since 1970. A
  *     restore forgets decisions, so the sequence alone could go back

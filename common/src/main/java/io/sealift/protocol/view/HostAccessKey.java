@@ -11,7 +11,7 @@ import java.util.Optional;
  * public key only lets an agent check a {@link HostProof}.
  *
  * @param images the names in its scope; empty for all names
- * @param transfer the mode that the cluster's settings allow, as in {@code DownloadJson}
+ * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
  */
 public record HostAccessKey(
     String accessKeyId,
@@ -20,7 +20,7 @@ public record HostAccessKey(
     List<String> images,
     Optional<Instant> expiresAt,
     String transfer) {
-  /** Whether the scope includes a name. That does not mean that the account may see it. */
+  /** Whether this access key's scope includes the image name. The caller must still check that the key's account may see the image. */
   public boolean covers(AccountId owner, String name) {
     return ImageName.isInScope(images, account, owner, name);
   }

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What an agent answers to the hosts of its site, at its control port. All requests but the first
- * carry a {@link HostProof} in place of a ticket, as do the requests for blocks. A refusal is an
+ * The HTTP API that an agent offers to the hosts of its site, at its control port. All requests except {@link #GREET} carry a {@link HostProof} in place of a ticket, as do the requests for blocks. A refusal is an
  * {@link ErrorJson}.
  */
 public final class HostApi {
@@ -35,7 +34,7 @@ public final class HostApi {
    * start, and its dates mean nothing at a site with a wrong clock. So the agent signs it with its
    * long-term key, which hosts have saved.
    *
-   * @param challenge for a proof, which this agent accepts for 30 minutes. A host signs it only if
+   * @param challenge the text that the host signs to authenticate itself; valid for 30 minutes. A host signs it only if
    *     it begins with {@code certificateSha256}, so that no agent can relay that of another one
    * @param alone present while no coordinator is heard
    */
@@ -88,15 +87,15 @@ public final class HostApi {
   public record ImageSelector(Optional<String> name, Optional<ImageId> imageId) {}
 
   /**
-   * The images that match.
+   * The site's images that match a host's {@link ImageSelector}.
    *
-   * @param transfer as in {@link HostAccessKey}
+   * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
    */
   public record SiteImages(
       List<SignedImage> images, String transfer, Optional<OfflineStatus> alone) {}
 
   /**
-   * Asks for the passphrase of a new disk. The image need not be at the site yet.
+   * A host's request for a LUKS passphrase with which to encrypt a new VM disk. The image need not be at the site yet.
    *
    * @param diskId chosen by the host
    * @param owner the account of the image
@@ -106,7 +105,7 @@ public final class HostApi {
   public record NewDiskKey(UUID diskId, AccountId owner, String name, String key) {}
 
   /**
-   * A wrapped passphrase. Only the host stores it. It opens only in its region, for the same
+   * A VM disk's LUKS passphrase, encrypted by a key of the region. Only the host stores it. It can be decrypted only in that region, for the same
    * account, and if no field was changed.
    */
   public record DiskKey(UUID diskId, AccountId owner, String name, WrappedKey wrappedKey) {}

@@ -30,7 +30,7 @@ public record HostProof(String accessKeyId, String challenge, String signature) 
   }
 
   /**
-   * Answers a challenge.
+   * Creates a proof by signing an agent's challenge with a key that is derived from the access key's secret.
    *
    * @param challenge 1 to 200 letters, digits and {@code . _ -}
    */

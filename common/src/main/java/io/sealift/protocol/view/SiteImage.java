@@ -35,7 +35,7 @@ public record SiteImage(
     Optional<NameHistory> history,
     List<ImageId> replaces,
     Optional<Refusal> refusal) {
-  /** Whether a reader who names this id gets this image. */
+  /** Whether the id is this image's, or that of a failed or lost copy which this image replaces. */
   public boolean hasId(ImageId id) {
     return image.imageId().equals(id) || replaces.contains(id);
   }

@@ -23,13 +23,13 @@ import java.util.Optional;
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 public sealed interface ViewMessage {
-  /** The number of pages. With 50,000 images in a region, a page has about 400 KiB. */
+  /** The number of pages (Kafka records) into which a region's view is split. With 50,000 images in a region, a page has about 400 KiB. */
   int PAGES = 256;
 
   String key();
 
   /**
-   * A part of the entries. The id of an entry decides its page.
+   * One of the 256 partitions of a region's view, with some of its access keys, keys and images. An object's id decides which partition holds it.
    *
    * @param number from 0 to 255
    * @param id changes with the content
@@ -65,16 +65,15 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * Answers a machine's claim of an agent's id. Only the machine with the last grant may work. It
-   * is no part of the view, but only this topic reaches one region alone.
+   * Approves or refuses a machine's request for the exclusive use of an agent id. Only the machine that was approved last may work as that agent. The message is not part of the view, but uses its topic, which reaches just this region.
    *
-   * @param heldAt the address of the running agent in a refusal; absent in a grant
+   * @param heldAt in a refusal, the address of the agent that already uses the id; absent in an approval
    */
   record ClaimAnswered(AgentId agentId, String machine, Optional<Endpoint> heldAt)
       implements ViewMessage {
     /**
      * Hashes the agent id into 4,096 record keys, so that a site cannot fill the topic with
-     * invented ids. An agent that misses its grant claims again.
+     * invented ids. If a collision overwrites an answer, the agent repeats its request for the id.
      */
     @Override
     public String key() {
@@ -82,7 +81,7 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** Wakes the region's resting agents. Like a claim's answer, it is no part of the view. */
+  /** Wakes the region's resting agents. The message uses the view's topic, but is not part of the view. */
   record RollCall(Instant at) implements ViewMessage {
     @Override
     public String key() {
@@ -101,7 +100,7 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** Asks the region's agents for a backup of their key ring. It is no part of the view. */
+  /** Asks the region's agents for a backup of their key ring. The message uses the view's topic, but is not part of the view. */
   record BackupWanted(RecoveryKeys recoveryKeys) implements ViewMessage {
     @Override
     public String key() {
@@ -110,8 +109,7 @@ public sealed interface ViewMessage {
   }
 
   /**
-   * A piece of the head office's backup. The next one follows only when the site has reported this
-   * one. So no view waits behind a whole backup, and none piles up for an offline site.
+   * A piece of the head office's backup. The next piece is sent only after the site has acknowledged this one. So updates of the view never queue behind a whole backup, and pieces do not pile up for an offline site.
    *
    * @param size of the whole backup, in bytes
    * @param data in base64
@@ -134,15 +132,15 @@ public sealed interface ViewMessage {
     }
   }
 
-  /** An image as some accounts see it. Its owner sees more than the accounts that share it. */
+  /** A signed description of an image, and the accounts that get it. The owner gets a more detailed description than the accounts with which the image is shared. */
   record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
 
   /**
    * Commits a view, which consists of the pages with these ids. All other pages are empty.
    *
    * @param state the state of the journal that the view shows
-   * @param earlier as in {@link JournalHistory}
-   * @param id changes with the pages and the settings, but not with the position
+   * @param earlier the earlier periods of engine ownership that led to that state, the oldest first
+   * @param id changes with the pages and the settings, but not with {@code state}
    * @param maxOfflineSeconds how long the site serves without a coordinator; absent for no limit
    */
   record ViewHead(
@@ -160,8 +158,7 @@ public sealed interface ViewMessage {
     }
 
     /**
-     * Whether this head would take a site back, because a replaced coordinator sent it, or a head
-     * office that has lost decisions.
+     * Whether this view lacks decisions that the other view has. That happens if it comes from a replaced coordinator, or from a head office that has lost part of its journal.
      */
     public boolean isOlderThan(ViewHead other) {
       return new JournalHistory(state.position(), earlier).lacks(other.state.position());

@@ -26,8 +26,7 @@ public record ConfigKey<T>(
   private static final String FILE_SUFFIX = ".file";
 
   public ConfigKey {
-    // The suffix ".file" is reserved for paths. A setting declares it only for a secret that may
-    // change while the process runs.
+    // The suffix ".file" is reserved for paths. Every setting accepts that suffix implicitly, so declare it only for a secret's file that may change while the process runs.
     if (!FORM.matcher(name).matches()
         || (name.endsWith(FILE_SUFFIX) && !type.equals(ConfigType.PATH))) {
       throw new IllegalArgumentException("not a name for a setting: " + name);

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class ConfigReader {
   private static final int LIKELY_TYPO = 2;
 
-  /** Variables that Kubernetes sets for a service, which may have the same name as a role. */
+  /** Matches the environment variables that Kubernetes sets for a service. If the service is named like {@code sealift-coordinator}, they must not be refused as unknown settings. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile("\\w+_(SERVICE_(HOST|PORT)|PORT)(_\\w+)?");
 
@@ -56,7 +56,7 @@ public final class ConfigReader {
   }
 
   /**
-   * Reads all settings, with additional keys for another system's client.
+   * Reads all settings, and also accepts the prefixed keys that are passed on to a library, such as Kafka's client.
    *
    * @throws ConfigException with every problem that was found
    */
@@ -157,7 +157,7 @@ public final class ConfigReader {
     }
     List<String> variables = names.stream().map(ConfigKey::variable).toList();
     for (String given : new TreeSet<>(environment.keySet())) {
-      // Other Sealift programs use such variables, too. If a variable is not clearly meant for this
+      // Other Sealift programs also use SEALIFT_* variables. If a variable is not clearly meant for this
       // program, refuse it only if it looks like a typo.
       if (given.startsWith("SEALIFT_")
           && !variables.contains(given)
@@ -168,7 +168,7 @@ public final class ConfigReader {
     }
   }
 
-  /** Whether the variable starts like settings that only this program has. */
+  /** Whether the environment variable has the prefix of a settings group that only this process uses, such as {@code SEALIFT_AGENT_}. */
   private boolean isOurs(String variable) {
     return !SERVICE_LINK.matcher(variable).matches()
         && declared.stream()
@@ -182,7 +182,7 @@ public final class ConfigReader {
     String advice =
         SpellingSuggestion.find(given, names, distance)
             .map(name -> ", did you mean %s?".formatted(name))
-            // After a downgrade, the file may have a setting of the newer release.
+            // Name this release, because after a downgrade the setting may be of a newer one.
             .orElse(" of Sealift " + ProgramRelease.CURRENT.version());
     problems.add("%s: is not a setting%s".formatted(printable(given), advice));
   }

@@ -9,9 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Names this machine until its next boot. The kernel's boot id tells clones apart. The system's
- * machine id tells system containers on one kernel apart. Docker containers have no separate
- * machine id.
+ * An id of this machine that changes at each boot. It hashes the kernel's boot id, which differs between cloned VMs, and {@code /etc/machine-id}, which differs between system containers on one kernel. It does not distinguish Docker containers.
  */
 public final class BootId {
   /**

@@ -21,7 +21,7 @@ public final class DataFormat {
    */
   private static final int OLDEST = 2;
 
-  /** Data has another format. This is no damage, so nothing may repair or replace the data. */
+  /** Thrown for data in a format that this release cannot read. The data is not damaged, so nothing may repair or replace the data. */
   public static final class OtherFormatException extends IOException {
     public OtherFormatException(String subject, int found) {
       super(
@@ -42,7 +42,7 @@ public final class DataFormat {
   }
 
   /**
-   * Like {@link #require(String, int)}, but also checks the release that the JSON names.
+   * Checks that this release can read the data: both its format number {@code found}, and the minimum release that its JSON states. {@code subject} names the data in the error message.
    *
    * @throws OtherFormatException if the format is unknown, or the data needs a newer release
    */

@@ -37,8 +37,7 @@ public final class Directories {
   private Directories() {}
 
   /**
-   * Says why a path is no regular file. A directory without permission hides whether the file
-   * exists.
+   * Returns an error text for a path that is not a regular file. It says "no such file" only if that is certain, because an inaccessible directory hides whether the file exists.
    */
   public static String whyNoFile(Path path) {
     return Files.notExists(path) ? "there is no such file" : "is not a file that you may read";
@@ -53,7 +52,7 @@ public final class Directories {
     try {
       syncStrictly(directory);
     } catch (FileSystemException e) {
-      // Java gives no error number. This is the text of EINVAL.
+      // Ignore EINVAL (sync is unsupported). Match its text, because Java does not expose errno.
       if (!String.valueOf(e.getReason()).endsWith("Invalid argument")) {
         throw e;
       }
@@ -61,7 +60,7 @@ public final class Directories {
   }
 
   /**
-   * Like {@link #sync}, but fails if the file system cannot sync directories. Use it for the only
+   * Flushes a directory's entries to disk (fsync), and fails if the file system cannot sync directories. Use it for the only
    * copy of images or keys.
    */
   public static void syncStrictly(Path directory) throws IOException {
@@ -73,8 +72,7 @@ public final class Directories {
   }
 
   /**
-   * Like {@link #syncStrictly}, for a caller that must still read a disk that takes no writes.
-   * After an error, ext4 refuses even a sync. Returns false then.
+   * Flushes a directory's entries to disk (fsync). Returns false instead of failing if the disk is full or read-only, so that the caller can still read from it.
    */
   public static boolean syncIfWritable(Path directory) throws IOException {
     try {
@@ -188,7 +186,7 @@ public final class Directories {
     }
   }
 
-  /** Like {@link #createPrivate}, but an existing directory keeps its mode. */
+  /** Creates a directory that only its owner can use, if it is missing. An existing directory keeps its mode. */
   public static void createMissingPrivate(Path directory) throws IOException {
     try {
       create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
@@ -235,9 +233,7 @@ public final class Directories {
   }
 
   /**
-   * Whether a file belongs to the user of this process, and is no link. Java knows that user only
-   * by a name, which a container may lack. And some file systems give all new files to another
-   * user. So this compares with a new file.
+   * Whether a file belongs to the user of this process, and is no link. It compares the owner with that of a new temporary file, because the user may have no name in a container, and some file systems remap owners.
    *
    * @param directory a writable directory in the same file system
    */

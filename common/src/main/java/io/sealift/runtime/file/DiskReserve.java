@@ -56,7 +56,7 @@ public final class DiskReserve {
     return usableBytes();
   }
 
-  /** Describes the shortage, if only the reserve is left. */
+  /** Returns an error message if the free space has fallen to the reserve, or cannot be measured. */
   public Optional<String> shortage() {
     try {
       long free = usableBytes();

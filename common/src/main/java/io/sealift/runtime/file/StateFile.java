@@ -40,7 +40,7 @@ public final class StateFile<T> {
 
     byte[] encode(T value);
 
-    /** Encodes the value with the unknown fields of the older JSON. Fails like {@link #decode}. */
+    /** Encodes the value, and preserves the fields of the file's previous JSON that this release does not know. Throws if that JSON is damaged or needs a newer release. */
     byte[] merge(byte[] older, T value) throws IOException;
 
     /** Returns the error for a file that needs a newer release. It must keep the cause. */
@@ -65,7 +65,7 @@ public final class StateFile<T> {
     return of(path, new PeerCodec<>(type));
   }
 
-  /** Like {@link #of(Path, Class)}, with another codec than {@link PeerJson}. */
+  /** Returns a state file with a custom JSON codec, for one writer at a time. */
   public static <T> StateFile<T> of(Path path, Codec<T> codec) {
     return new StateFile<>(path, codec, false);
   }
@@ -130,13 +130,13 @@ public final class StateFile<T> {
     }
   }
 
-  /** Replaces the file, even if a newer release wrote it. Fails like {@link AtomicFile}. */
+  /** Replaces the file, even if a newer release wrote it. If writing fails, the old content stays. */
   public void write(T value) throws IOException {
     replace(codec.encode(value));
   }
 
   /**
-   * Like {@link #write}, but keeps the fields that a newer release has added. An unreadable or
+   * Writes the value atomically, and keeps the fields that a newer release has added. An unreadable or
    * damaged file is replaced.
    *
    * @throws IOException also if the file needs a newer release; it is then unchanged
@@ -159,7 +159,7 @@ public final class StateFile<T> {
       return;
     }
     Directories.createMissingPrivate(Directories.of(path));
-    // AtomicFile would give all writers the same temporary file.
+    // Write under a unique name, because concurrent writers would share AtomicFile's temporary file.
     Path temporary = path.resolveSibling("." + UUID.randomUUID());
     try {
       AtomicFile.writePrivate(temporary, json);

@@ -54,7 +54,7 @@ public final class WriteProbe {
         : WriteRefusal.ofDisk(error);
   }
 
-  /** Whether a write would probably fail. Does not wake a resting disk. */
+  /** Whether a write would probably fail. Writes nothing, so it does not spin up a sleeping disk. */
   public static boolean isSuspect(Path directory) {
     return !Files.isWritable(directory) || directory.toFile().getUsableSpace() < BYTES;
   }

@@ -9,8 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The user as which the kernel treats one thread. A thread of root can become another user, and
- * return later. Threads and programs that it starts meanwhile are that user too.
+ * The Unix user and groups of a single thread. In a process started as root, a thread can drop its privileges to another user, and regain them later. Threads and programs that it starts meanwhile are that user too.
  *
  * <p>Load native libraries before such a change. They unpack themselves into temporary files, which
  * the other user would own and could replace.
@@ -40,7 +39,7 @@ public record ActingUser(int uid, List<Integer> groups) {
   @FunctionalInterface
   public interface Scope extends Closeable {}
 
-  /** Work for {@link #asRoot}. */
+  /** An action that {@link #asRoot} runs with root's privileges. */
   @FunctionalInterface
   public interface Work<T, E extends Exception> {
     T run() throws IOException, E;
@@ -98,8 +97,7 @@ public record ActingUser(int uid, List<Integer> groups) {
   }
 
   /**
-   * Does one piece of work within {@link #enterRoot}. Runs the work within {@link #enterRoot}, and
-   * then returns to the previous user.
+   * Runs the work as root, and then switches this thread back to its previous user.
    *
    * @throws E if the work throws it
    */
@@ -120,7 +118,7 @@ public record ActingUser(int uid, List<Integer> groups) {
     }
   }
 
-  /** Calls Linux directly, because the functions of the C library would change all threads. */
+  /** Changes one thread's user with raw system calls. The C library's wrappers would change the user of all threads. */
   private static final class SystemCalls {
     private static final String PROCESSOR = System.getProperty("os.arch", "");
 

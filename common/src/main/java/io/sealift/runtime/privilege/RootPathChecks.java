@@ -14,8 +14,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether another user can change what a path means. Every path passes while this thread is
- * not root, because the kernel then limits the harm. A path need not exist yet. Thread-safe.
+ * Protects root from paths that another user can redirect or modify, as in a symlink attack. The checks are skipped while this thread is not root, because file permissions then limit the harm. A path need not exist yet. Thread-safe.
  */
 public final class RootPathChecks {
   private static final Pattern DESCRIPTOR = Pattern.compile("/proc/\\d+/fd/\\d+");
@@ -36,21 +35,21 @@ public final class RootPathChecks {
 
   /** What must be safe from other users. */
   private enum Strictness {
-    /** The directories and links. As in Git, the user who has called sudo is trusted. */
+    /** Other users must not be able to change the path's directories and symbolic links. As in Git, the user who has called sudo is trusted. */
     LOCATION,
-    /** The directories and links, and also the content of the file. */
+    /** Other users must be able to change neither the path's directories and links nor the file itself. */
     CONTENT,
     /**
-     * Like {@link #CONTENT}, but the caller of sudo is not trusted, because a timer may outlive
+     * Only root may be able to change the path and the file. Even the caller of sudo is not trusted, because a systemd timer that uses the path may outlive
      * that user's right to call sudo.
      */
     ONLY_ROOT
   }
 
   /**
-   * The first place of a path that another user can change.
+   * The first component of a path that another user can change.
    *
-   * @param resolved the whole path, with the links before that place resolved
+   * @param resolved the whole path, with the links before that component resolved
    */
   record Exposure(String cause, Path resolved) {}
 
@@ -118,7 +117,7 @@ public final class RootPathChecks {
     return "root does not trust %s, because %s; %s".formatted(path, cause, advice);
   }
 
-  /** Says why {@link #requireOnlyRoot} refuses a path. */
+  /** Describes how a user other than root could change the path or its content; empty if none can. */
   public static Optional<String> whyUntrusted(Path path) throws IOException {
     return whyUntrusted(path, Strictness.ONLY_ROOT);
   }
@@ -155,7 +154,7 @@ public final class RootPathChecks {
       return Optional.empty();
     }
     Entry parent = Entry.of(Objects.requireNonNull(path.getRoot()));
-    // In a user namespace, the system's directories belong to an id that stands for the real root.
+    // Trust the owner of "/" like root: in a user namespace, the real root has another uid.
     int system = parent.uid;
     for (int i = 0; i < path.getNameCount() && parent.isDirectory; i++) {
       Entry entry = Entry.of(parent.path.resolve(path.getName(i)).normalize());
@@ -179,7 +178,7 @@ public final class RootPathChecks {
     return Optional.empty();
   }
 
-  /** One name of a path. All facts come from one system call, so they describe the same file. */
+  /** The attributes of one path component. They all come from one system call, so they describe the same file. */
   private record Entry(Path path, int uid, int gid, int mode, boolean isDirectory, boolean isLink) {
     static Entry of(Path path) throws IOException {
       Map<String, Object> facts =
@@ -204,10 +203,10 @@ public final class RootPathChecks {
     }
 
     Optional<String> foreignOwner(Entry parent, Strictness demand, int system) throws IOException {
-      // The owner of a file can replace it only in a directory like /tmp.
+      // For a location check, a regular file's owner matters only in a sticky directory like /tmp, where that owner can replace the file.
       boolean matters =
           isDirectory || isLink || demand != Strictness.LOCATION || (parent.mode & STICKY) != 0;
-      // In a container, the kernel's own entries may belong to an unknown user.
+      // Exempt /proc, because in a container it may belong to an unknown user.
       boolean isOfKernel = Set.of("/proc", "/proc/self").contains(path.toString());
       if (!matters
           || isOfKernel
@@ -233,7 +232,7 @@ public final class RootPathChecks {
       // A user's private group has the same number as the user.
       boolean isPrivateGroup =
           isOfCaller(demand, "SUDO_GID", gid) && isOfCaller(demand, "SUDO_UID", gid);
-      // Also root's group counts: this bit is set if an access control list lets any user write.
+      // Refuse group write access even for root's group, because that mode bit is also set when a POSIX ACL lets another user write.
       return (mode & GROUP_WRITE) != 0 && !isPrivateGroup
           ? Optional.of("a group can write to " + path)
           : Optional.empty();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The user of the package's services. Only this class gives root's files to it. */
+/** The Unix user that runs the Debian package's services. Only this class makes that user the owner of root's files. */
 public record ServiceUser(ActingUser user) {
   public static final String NAME = "sealift";
 
@@ -57,7 +57,7 @@ public record ServiceUser(ActingUser user) {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
   }
 
-  /** Gives an empty directory of root to the services. A new file system has only lost+found. */
+  /** Makes the service user the owner of a directory that belongs to root and is empty apart from {@code lost+found}. */
   public void chownIfEmpty(Path directory) throws IOException {
     if (!isOfRoot(directory)) {
       return;
@@ -70,9 +70,7 @@ public record ServiceUser(ActingUser user) {
   }
 
   /**
-   * Gives root's files at and below a path to the services, for example a password that an operator
-   * has copied there. It leaves out links, and all that it cannot change. If the services need such
-   * a file, the work as their user fails next, and names it.
+   * Makes the service user the owner of root's files at and below a path, such as a password file that an operator has copied there. Silently skips links and files that it cannot change: if such a file is needed, the later access fails with its name.
    */
   public void chownAll(Path path) {
     chownAll(path, 0);

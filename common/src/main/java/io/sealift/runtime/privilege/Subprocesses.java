@@ -57,7 +57,7 @@ public final class Subprocesses {
     return builder;
   }
 
-  /** Like {@link #find(String, String)}, in this process's {@code PATH}. */
+  /** Returns the absolute path of a program, searching this process's {@code PATH}. */
   public static Path find(String program) throws IOException {
     return find(program, System.getenv().getOrDefault("PATH", USUAL_PATH));
   }
@@ -94,7 +94,7 @@ public final class Subprocesses {
         trusted.add(folder);
       }
     }
-    // An empty PATH would mean the working directory.
+    // Fall back to a standard PATH, because an empty one would mean the working directory.
     return trusted.isEmpty() ? USUAL_PATH : String.join(":", trusted);
   }
 

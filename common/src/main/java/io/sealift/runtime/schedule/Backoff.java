@@ -7,41 +7,40 @@ import java.time.Duration;
  * a limit. {@link RetryLoop} waits for them.
  */
 public enum Backoff {
-  /** Waits for a lock, a process on this machine, or a change that Kafka has accepted. */
+  /** Backoff for polling something that is ready soon: a lock, a process on this machine, or a change that Kafka has accepted. */
   NEARBY(Duration.ofMillis(5), Duration.ofMillis(100)),
 
-  /** A client asks a coordinator until some work has ended. */
+  /** Backoff for a client that polls a coordinator until some work has ended. */
   POLL(Duration.ofMillis(20), Duration.ofMillis(300)),
 
-  /** A client repeats a request that no coordinator has answered. */
+  /** Backoff for a client that retries a request that no coordinator has answered. */
   REQUEST(Duration.ofMillis(100), Duration.ofSeconds(1)),
 
-  /** A connection to an agent or to Kafka has failed. */
+  /** Backoff for reconnecting to an agent or to Kafka. */
   CONNECTION(Duration.ofMillis(250), Duration.ofSeconds(2)),
 
-  /** Kafka has refused a role. That can last for months, as for a removed region. */
+  /** Backoff after Kafka has denied access to this process. That can last for months, as for a removed region. */
   REFUSAL(Duration.ofMillis(250), Duration.ofSeconds(8)),
-  /** The engine joins its group again. The pause does not grow, because all work waits. */
+  /** The pause before the engine rejoins its Kafka consumer group. It does not grow, because the whole cluster waits for the engine. */
   ENGINE(Duration.ofSeconds(1), Duration.ofSeconds(1)),
 
-  /** An agent repeats a call to its key service. */
+  /** Backoff for an agent that retries a call to its key service. */
   KEY_SERVICE(Duration.ofMillis(500), Duration.ofSeconds(4)),
 
-  /** The engine publishes a task again. */
+  /** Backoff before the engine publishes a task again. */
   TASK(Duration.ofMillis(500), Duration.ofSeconds(16)),
 
-  /** A task waits for an upgrade. That can take weeks, and each try wakes a resting site. */
+  /** Backoff for a task that cannot run until Sealift is upgraded. That can take weeks, and each try wakes a resting site. */
   UPGRADE(Duration.ofSeconds(2), Duration.ofHours(1)),
-  /** A coordinator sends a site its whole view again. A slow link must not be flooded. */
+  /** Backoff for resending a site's whole view, with long pauses to spare a slow link. */
   VIEW(Duration.ofSeconds(5), Duration.ofMinutes(10)),
-  /** A backup that has failed, or a message about one that got no answer. */
+  /** Backoff for retrying a failed backup, or resending an unanswered backup message. */
   BACKUP(Duration.ofSeconds(20), Duration.ofHours(1)),
   /**
-   * A host's timer repeats a pass that has failed. It fires every five minutes, so no wait exceeds
-   * an hour.
+   * Backoff for retrying a failed run of {@code image follow} on a host. Its timer fires every five minutes, so the longest pause, 54 minutes, leads to a retry within an hour.
    */
   FOLLOW(Duration.ofMinutes(9), Duration.ofMinutes(54)),
-  /** A repair tries the same source again. */
+  /** Backoff for retrying a repair from the same source. */
   REPAIR(Duration.ofMinutes(1), Duration.ofDays(1));
 
   private final Duration first;

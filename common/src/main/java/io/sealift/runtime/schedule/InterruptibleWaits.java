@@ -6,7 +6,7 @@ import io.sealift.model.StopSignal;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
-/** Waits that a {@link StopSignal} or an interrupt can end. */
+/** Blocking wait methods that a {@link StopSignal} or a thread interrupt can cancel. */
 public final class InterruptibleWaits {
   private InterruptibleWaits() {}
 

@@ -11,11 +11,11 @@ public final class Traces {
   private static final int TRACE_ID_BYTES = 16;
   private static final int SPAN_ID_BYTES = 8;
 
-  // An id can be all zeros, with a probability of at most 1 in 2^64. It is then replaced.
+  // Generates trace and span ids. An all-zero id is invalid, so it is generated again.
   private final SecureRandom random = new SecureRandom();
 
   /**
-   * Creates a span for work that a header belongs to. The span continues the header's trace. If the
+   * Creates a span for a request with this {@code traceparent} header. The span continues the header's trace. If the
    * header is not valid, it starts a new trace.
    *
    * @param header empty if there was none, or more than one
@@ -24,7 +24,7 @@ public final class Traces {
     return TraceParent.parse(header).map(this::next).orElseGet(this::begin);
   }
 
-  /** Continues the trace of a request's headers. Several such headers are all ignored. */
+  /** Continues the trace in a request's {@code traceparent} header. Starts a new trace unless there is exactly one valid header. */
   public TraceParent next(List<String> headers) {
     return next(headers.size() == 1 ? headers.get(0) : "");
   }

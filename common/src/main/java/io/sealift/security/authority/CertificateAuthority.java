@@ -83,7 +83,7 @@ public record CertificateAuthority(TlsCertificate self) {
         : Optional.empty();
   }
 
-  /** Like {@link #issue}, for a key that stays with its holder. */
+  /** Issues a server and client certificate for an existing public key, so that the private key never leaves its machine. */
   public X509Certificate sign(
       String commonName, Collection<String> hosts, PublicKey holder, Instant now, Duration valid) {
     CertificateTemplate template =

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
 /**
- * All that a client needs, as one secret. Its text is {@code sealift-login1.} and then, in
+ * A cluster's address, its CA certificates and an access key, encoded as one secret string. Its text is {@code sealift-login1.} and then, in
  * base64url, a CRC-32 of the rest, the line {@code SECRET ID ENDPOINT}, and the certificates in
  * DER. GitLab and GitHub can mask these characters, and no shell needs quotes for them.
  *

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One role's directory. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
+ * The certificate directory of one role, such as a broker or an agent. It contains the certificate {@code tls.pem}, its key {@code tls.key}, both
  * in one file for Kafka {@code kafka.pem}, and the trusted authorities {@code ca.pem}.
  */
 public record RoleCertificate(Path directory) {
@@ -45,8 +45,7 @@ public record RoleCertificate(Path directory) {
   }
 
   /**
-   * Reads the file that {@link #write} writes last, so an interrupted write leaves the old
-   * certificate in use.
+   * Reads the certificate from {@code kafka.pem}. That file is written last, so after an interrupted {@link #write}, this returns the old certificate.
    */
   public X509Certificate read() throws IOException {
     return Pem.certificates(directory.resolve(BOTH)).get(0);
@@ -70,7 +69,7 @@ public record RoleCertificate(Path directory) {
   }
 
   /**
-   * Takes a certificate if it has the role's name and key, comes from a trusted authority, and
+   * Installs a renewed certificate if it has the role's name and key, comes from a trusted authority, and
    * lasts longer than the present one. The key stays, so the files fit together at every moment.
    * Processes that share the directory may call this at the same time.
    *

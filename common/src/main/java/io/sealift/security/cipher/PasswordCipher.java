@@ -26,9 +26,7 @@ import org.bouncycastle.crypto.params.KeyParameter;
  * </pre>
  *
  * <p>Deriving the key is slow on purpose, so each object derives it once. Only a {@link
- * RandomPassword} gets a single iteration. The sealed bytes are the record of that: their
- * iterations are authenticated, and a seal that {@link #of} derives from them keeps this number for
- * this one password.
+ * RandomPassword} gets a single iteration. The iteration count is stored in the authenticated header, and {@link #of} reuses it for the same password.
  *
  * <p>Immutable and safe for use by many threads.
  */
@@ -54,17 +52,17 @@ public final class PasswordCipher {
     this.key = ((KeyParameter) generator.generateDerivedParameters(KEY_BITS)).getKey();
   }
 
-  /** Creates a seal with a new salt, for a password that cannot be guessed. */
+  /** Creates a cipher with a new salt and without key stretching, for a password that cannot be guessed. */
   public static PasswordCipher withNewSalt(RandomPassword password, SecureRandom random) {
     return withNewSalt(password.text(), 1, random);
   }
 
-  /** Creates a seal with a new salt, and stretches the password, because it may be weak. */
+  /** Creates a cipher with a new salt, and stretches the password, because it may be weak. */
   public static PasswordCipher withNewSalt(String password, SecureRandom random) {
     return withNewSalt(password, ITERATIONS, random);
   }
 
-  /** Creates a seal with a new salt and this number of PBKDF2 iterations. */
+  /** Creates a cipher with a new salt and this number of PBKDF2 iterations. */
   static PasswordCipher withNewSalt(String password, int iterations, SecureRandom random) {
     byte[] salt = new byte[SALT_LENGTH];
     random.nextBytes(salt);
@@ -114,7 +112,7 @@ public final class PasswordCipher {
     return ByteBuffer.allocate(OVERHEAD + plain.length).put(head).put(nonce).put(sealed).array();
   }
 
-  /** Returns the plain bytes. Empty if the bytes were sealed under another seal, or altered. */
+  /** Returns the plain bytes. Empty if the bytes were sealed under another password or salt, or altered. */
   public Optional<byte[]> open(byte[] sealed) {
     if (sealed.length < OVERHEAD || !Arrays.equals(head, Arrays.copyOf(sealed, HEAD_LENGTH))) {
       return Optional.empty();

@@ -16,7 +16,7 @@ public final class TransferCipher implements AutoCloseable {
   /** The length of a message's tag, in bytes. */
   public static final int TAG_LENGTH = AeadCipher.TAG_LENGTH;
 
-  // The first four bytes of a nonce.
+  // A message's direction, which forms the first four bytes of its nonce.
   private static final int FROM_CLIENT = 0;
 
   private static final int FROM_AGENT = 1;
@@ -33,12 +33,12 @@ public final class TransferCipher implements AutoCloseable {
     this.receiving = receiving;
   }
 
-  /** The user's side. The key must not be used for another transfer. */
+  /** Creates the cipher for the client's side of a transfer. The key must not be used for another transfer. */
   public static TransferCipher ofClient(byte[] key) {
     return new TransferCipher(key, FROM_CLIENT, FROM_AGENT);
   }
 
-  /** The agent's side. The key must not be used for another transfer. */
+  /** Creates the cipher for the agent's side of a transfer. The key must not be used for another transfer. */
   public static TransferCipher ofAgent(byte[] key) {
     return new TransferCipher(key, FROM_AGENT, FROM_CLIENT);
   }
@@ -51,8 +51,7 @@ public final class TransferCipher implements AutoCloseable {
   }
 
   /**
-   * Opens the other side's next message. Returns false if this is another one, or if it was
-   * altered.
+   * Opens the other side's next message. Returns false if the message is out of sequence or was altered.
    *
    * @param sealed starts with {@code length} bytes of ciphertext and the tag
    */

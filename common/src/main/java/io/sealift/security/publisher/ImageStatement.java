@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What a publisher signs: that a version has this build. The number is part of it, so a signature
+ * The statement that a publisher signs: a version has this digest, boot mode, architecture and platform. The version number is included, so a signature
  * never fits a later version, even of the same bytes.
  *
  * @param name without the owner, as {@code web}

@@ -36,7 +36,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       throw new IllegalArgumentException("is not a public SSH key, as in id_ed25519.pub");
     }
     String principal = Objects.requireNonNullElse(parts.group(1), "").strip();
-    // To ignore an option such as valid-before would trust a key further than its user wants.
+    // Refuse options such as valid-before: ignoring them would trust the key more than intended.
     if (!principal.matches("[^\\s=]*") || principal.equals("cert-authority")) {
       throw new IllegalArgumentException("has options, which Sealift does not apply; remove them");
     }

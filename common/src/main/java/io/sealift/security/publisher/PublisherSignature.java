@@ -9,8 +9,7 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with what it signs. Only
- * {@link #verify} says that it is right.
+ * A signature of {@code ssh-keygen -Y sign} (OpenSSH's PROTOCOL.sshsig), with the signed text. An instance is not necessarily valid: use {@link #verify} to check it.
  *
  * @param signer the fingerprint of its key, as in {@link PublisherKey}
  * @param text of an {@link ImageStatement}
@@ -43,8 +42,7 @@ public record PublisherSignature(String signer, String text, String value) {
    *
    * @param given as {@code ssh-keygen} writes it, or only its base64
    * @return empty if it is not a signature of this statement
-   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message
-   *     ends a sentence
+   * @throws IllegalArgumentException if it is malformed, or its key cannot be used. The message has no subject, so the caller must prefix one
    */
   public static Optional<PublisherSignature> verify(ImageStatement statement, String given) {
     SshFields.require(given.length() <= MAX_CHARACTERS);
@@ -55,7 +53,7 @@ public record PublisherSignature(String signer, String text, String value) {
     byte[] key = fields.next();
     SshKeys.Verifier verifier = SshKeys.read(key);
     boolean isOfImage = fields.nextText().equals(NAMESPACE);
-    // The reserved field is not signed.
+    // Require an empty reserved field, because the signature does not cover its content.
     SshFields.require(fields.next().length == 0);
     String hash = fields.nextText();
     SshFields.require(hash.matches("sha(256|512)"));
@@ -83,7 +81,7 @@ public record PublisherSignature(String signer, String text, String value) {
     return ByteBuffer.allocate(MAGIC.length + fields.length).put(MAGIC).put(fields).array();
   }
 
-  /** Like {@link #verify}, but returns empty for a malformed signature instead of throwing. */
+  /** Verifies a signature of the statement. Returns empty if the signature is wrong or malformed. */
   public static Optional<PublisherSignature> ifValid(ImageStatement statement, String given) {
     try {
       return verify(statement, given);

@@ -33,7 +33,7 @@ final class SshKeys {
   /** What precedes the point in the X.509 form of an Ed25519 key (RFC 8410). */
   private static final byte[] X509_START = HexFormat.of().parseHex("302a300506032b6570032100");
 
-  /** One public key. */
+  /** Verifies signatures with one public SSH key. */
   interface Verifier {
     /** Whether the key has made this signature, whose algorithm has this name in SSH. */
     boolean verifies(String algorithm, byte[] signature, byte[] message)
@@ -84,7 +84,7 @@ final class SshKeys {
           "needs an RSA key of %d to %d bits".formatted(LEAST_RSA_BITS, MOST_RSA_BITS));
     }
     SshFields.require(exponent.bitLength() <= Integer.SIZE);
-    // The algorithm "ssh-rsa" uses SHA-1, which can be forged.
+    // Accept only SHA-2, because the algorithm "ssh-rsa" uses SHA-1, which can be forged.
     return (algorithm, signature, message) ->
         algorithm.matches("rsa-sha2-(256|512)")
             && verifies(
@@ -123,7 +123,7 @@ final class SshKeys {
   }
 
   private static byte[] padded(BigInteger number, int length) {
-    // Java 17.0.2 and older accept zeros as the signature of any message.
+    // Reject zero, because Java 17.0.2 and older accept zeros as the ECDSA signature of any message.
     SshFields.require(number.signum() > 0 && number.bitLength() <= length * Byte.SIZE);
     return HexFormat.of().parseHex(("%0" + 2 * length + "x").formatted(number));
   }

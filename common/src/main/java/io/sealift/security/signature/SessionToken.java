@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param sessionId stays the same when the token is renewed; signing out ends the session with this
  *     id
- * @param begun when the user entered the secret
+ * @param begun when the user signed in
  * @param signature lower-case hexadecimal
  */
 public record SessionToken(

@@ -19,7 +19,7 @@ final class TokenFormat {
   private final String purpose;
   private final Pattern form;
 
-  /** Takes a regular expression without groups for each field. */
+  /** Defines a token format. Each of {@code fields} is a regular expression without capturing groups. */
   TokenFormat(String prefix, String purpose, String... fields) {
     this.prefix = prefix;
     this.purpose = purpose;
@@ -27,7 +27,7 @@ final class TokenFormat {
         Pattern.compile(prefix + "\\.(" + String.join(")\\.(", fields) + ")\\.([0-9a-f]{64})");
   }
 
-  /** Returns one group for each field, and then one for the signature. */
+  /** Matches a token's text. The matcher has a group for each field, and a last one for the signature. */
   Optional<Matcher> parse(String text) {
     Matcher parts = form.matcher(text);
     return parts.matches() ? Optional.of(parts) : Optional.empty();

@@ -18,7 +18,7 @@ public final class CoordinatorTime {
   private Instant heardAt;
   private volatile boolean isLive;
 
-  /** How far the announced time was ahead of the confirmed time. */
+  /** How far the coordinator's clock was ahead of the cluster's confirmed time, which does not follow a clock jump at once, in the last announcement. */
   private Duration unconfirmed = Duration.ZERO;
 
   /**
@@ -41,7 +41,9 @@ public final class CoordinatorTime {
    */
   public record Estimate(Instant heardAt, Instant now) {}
 
-  /** Must be called when a coordinator has just announced its time, and the confirmed time. */
+  /** Updates the estimate from a coordinator's announcement that has just arrived.
+ * @param at the coordinator's clock reading
+ * @param confirmed the cluster's confirmed time, which does not follow a clock jump at once */
   public synchronized void recordAnnouncement(Instant at, Instant confirmed) {
     unconfirmed = Duration.between(confirmed, at);
     heardAt = at;
@@ -50,8 +52,7 @@ public final class CoordinatorTime {
   }
 
   /**
-   * Takes a time that has passed: a saved estimate, or an announcement from before the start. It
-   * counts only until a coordinator is heard, and never sets the time back.
+   * Advances the estimate of the coordinators' time to a value from before this agent's start, saved or announced. Never moves the estimate back, and does nothing once a live announcement has arrived.
    */
   public synchronized void resume(Estimate past) {
     if (isLive) {
@@ -85,7 +86,7 @@ public final class CoordinatorTime {
   }
 
   /**
-   * Returns the later of the coordinators' time and the confirmed time. Use it to start a period
+   * Returns an upper estimate of the current time: the later of the coordinators' clock and their confirmed time, which does not follow a clock jump at once. Use it to start a period
    * that must not end early.
    */
   public synchronized Instant latest() {

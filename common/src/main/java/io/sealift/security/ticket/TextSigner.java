@@ -13,7 +13,7 @@ import java.util.List;
 public final class TextSigner {
   private final List<KeyPair> keys;
 
-  /** The first secret signs. The others are older, and their signatures stay valid. */
+  /** Derives a key pair from each secret. The first key signs. The others are older keys, and only verify existing signatures. */
   public TextSigner(List<byte[]> secrets) {
     this.keys =
         secrets.stream()

@@ -15,9 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A coordinator's short permission to move bytes or a data key of one snapshot, to try a key, or to
- * inspect files. Pulls and grants are for the agents of one region. Each proves its identity by its
- * own signature. Anyone who holds a ticket for an upload or a download can use it, so tickets must
+ * A coordinator's short-lived permission to transfer a snapshot's data or data key, or to test a key. A {@link Pull} or {@link Grant} ticket works only for the agents of one region, which must also prove their identity. Anyone who holds a ticket for an upload or a download can use it, so tickets must
  * not be logged.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -52,8 +50,7 @@ public sealed interface TransferTicket {
    * The older version for the patches of a {@link Pull}.
    *
    * @param atTarget the target's snapshot
-   * @param atSource the source's copy of it, if the source and the importer may read it anyway.
-   *     Otherwise, a patch may use only its whole pages
+   * @param atSource the source region's snapshot of the same version, if the source and the importer may read it anyway. If empty, a patch may reuse only whole pages of that version
    */
   record PatchBase(SnapshotId atTarget, Optional<SnapshotId> atSource) {}
 
@@ -67,7 +64,7 @@ public sealed interface TransferTicket {
 
   /** Allows a user to transfer the blocks of one disk. */
   sealed interface OfUser extends TransferTicket {
-    /** The account that requested the ticket. All its transfers share its slots at an agent. */
+    /** The account that requested the ticket. An agent limits concurrent transfers per account. */
     AccountId account();
 
     SnapshotId snapshotId();
@@ -121,6 +118,6 @@ public sealed interface TransferTicket {
     }
   }
 
-  /** Allows the trial of a key. The request's body must have this hash, and names the key. */
+  /** Allows a request that tests whether a key of the key service is usable. The request's body must have this hash, and names the key. */
   record TryKey(RegionId region, String bodySha256, Instant expires) implements TransferTicket {}
 }

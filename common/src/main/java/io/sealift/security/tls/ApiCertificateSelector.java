@@ -48,7 +48,7 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
     return new ApiCertificateSelector(this::own, this::own);
   }
 
-  /** A configured certificate of the same authority replaces the cluster's for all clients. */
+  /** Returns the certificate for clients that trust the cluster's authority: the operator's configured certificate if that authority has issued it, or else the coordinator's own. */
   private TlsCertificate own() {
     TlsCertificate given = configured.get();
     TlsCertificate own = ofCluster.get();

@@ -41,7 +41,7 @@ public final class CertificateMonitor implements AutoCloseable {
    * Starts the checks.
    *
    * @param current the certificate in use
-   * @param onReplaced receives the new certificate, on the thread of this watch
+   * @param onReplaced receives the new certificate, on the thread of this monitor
    */
   public static CertificateMonitor start(
       CertificateFiles files,
@@ -53,7 +53,7 @@ public final class CertificateMonitor implements AutoCloseable {
     return watch;
   }
 
-  /** Like {@link #start}, but shows the substitute until the files can be used. */
+  /** Starts to monitor the files, and uses {@code substitute} until they contain a usable certificate. */
   public static CertificateMonitor startWith(
       TlsCertificate substitute, CertificateFiles files, InstantSource clock) {
     CertificateMonitor watch = start(files, substitute, clock, replaced -> {});

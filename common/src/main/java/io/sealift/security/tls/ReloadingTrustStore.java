@@ -27,13 +27,13 @@ public final class ReloadingTrustStore extends X509ExtendedTrustManager {
 
   private final List<Source> sources;
 
-  /** Reads a source only if those before it have refused the chain. */
+  /** Creates a trust store that tries the sources of CA certificates in order, until one of them validates the peer's chain. */
   ReloadingTrustStore(Source... sources) {
     this.sources = List.of(sources);
   }
 
   /**
-   * Checks the file at once.
+   * Creates a trust store for the CA certificates in a PEM file, and checks that it can be read.
    *
    * @throws IOException if it has no certificates; the message names it
    */

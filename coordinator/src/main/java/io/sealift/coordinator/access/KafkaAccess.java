@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
  * Manages the Kafka topics and ACLs of regions and producers. Calls are idempotent. Thread-safe.
  */
 public interface KafkaAccess {
-  /** The lowest generation that a region may get now. It is part of the region's Kafka user. */
+  /** Returns the lowest {@link Region#generation} for a region that is added or gets a new machine now. That number is part of the region's Kafka user name, so a new number locks out old certificates. */
   int lowestGeneration();
 
   /**
@@ -20,8 +20,7 @@ public interface KafkaAccess {
   CompletionStage<Void> create(Region region);
 
   /**
-   * Makes the access rules match the journal now: a new region or producer has access, and a
-   * replaced machine or a disabled key has none.
+   * Updates Kafka's ACLs to match the journal now. New regions and producers gain access; replaced machines and disabled access keys lose it.
    */
   CompletionStage<Void> updateAccess();
 
@@ -33,8 +32,7 @@ public interface KafkaAccess {
   CompletionStage<Optional<String>> delete(Region region);
 
   /**
-   * Creates an account's topic before the journal has its first producer, because the engine writes
-   * there from then on. Refuses with {@code CONFLICT} if the coordinator may not change ACLs, or
+   * Creates the Kafka topic for an account's events. Call this before the account's first producer key is saved, because the engine writes to the topic from then on. Refuses with {@code CONFLICT} if the coordinator may not change ACLs, or
    * with {@code UNAVAILABLE} if Kafka fails.
    */
   CompletionStage<Void> createTopic(AccountId account);

@@ -41,7 +41,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaAccessReconciler.class);
   private static final Duration CHECK = Duration.ofSeconds(2);
 
-  /** After this time, all coordinators have stopped reading a removed region's topics. */
+  /** The delay before a removed region's topics are deleted, so that coordinators stop reading them first. */
   private static final Duration UNREAD = Duration.ofSeconds(4);
 
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
@@ -61,7 +61,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
 
   /**
-   * The access that the journal asks for.
+   * The regions and Kafka users that should have ACLs, according to the journal.
    *
    * @param users the Kafka users of the regions that are neither removed nor suspended
    */
@@ -88,8 +88,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   /**
-   * Creates or checks the shared topics and those of these regions and of all producers, with the
-   * coordinator's own rules.
+   * Creates or checks the shared Kafka topics, the topics of the given regions and of all accounts with producers, and the coordinator's own ACLs.
    */
   public void prepare(Collection<RegionId> regions) throws IOException, InterruptedException {
     provision(regions, Map.of());
@@ -104,7 +103,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
     }
   }
 
-  /** Whether the accounts' topics exist, and a disabled key loses its access to them. */
+  /** Whether this coordinator has the Kafka admin rights to manage the topics and ACLs of the accounts' producers. */
   public boolean servesProducers() {
     return producers.isPresent();
   }
@@ -134,7 +133,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
     }
   }
 
-  /** Gives the regions their access now, and follows the journal from then on. */
+  /** Updates Kafka's ACLs from the journal now, and then periodically in the background. */
   public void start() throws InterruptedException {
     follow();
     thread.repeat(CHECK, CHECK, this::follow);
@@ -152,7 +151,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
     try {
       applyToRegions();
     } finally {
-      // A region's faulty topic must not keep a disabled key working.
+      // Update the producers' ACLs even if the regions' update failed, so that a disabled access key still loses its access.
       if (producers.isPresent()) {
         producers.get().follow(view, clock.instant());
       }
@@ -160,7 +159,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   private void applyToRegions() throws IOException, InterruptedException {
-    // Change nothing while the view is incomplete, or a missing region would lose its access.
+    // Change no ACLs while some journal records are unreadable, because a region with an unreadable record would lose its access.
     DesiredAccess wanted =
         view.read(state -> view.incomplete().isPresent() ? applied : wanted(state));
     if (wanted.equals(applied)) {
@@ -178,7 +177,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
       }
     }
     if (admin.isPresent()) {
-      // After a restore, Kafka may have users that the journal has never seen.
+      // Revoke all agent users that the journal does not list. Kafka may have such users after a restore.
       Set<String> revoked = new HashSet<>(admin.get().agents());
       wanted.regions().forEach(region -> revoked.remove(region.principal()));
       removals.read().forEach(region -> revoked.add(region.principal()));
@@ -203,9 +202,7 @@ public final class KafkaAccessReconciler implements KafkaAccess, AutoCloseable {
   }
 
   /**
-   * Uses the time in seconds, because a restore would set a counter back, and old certificates
-   * would work again. Without admin rights it is constant: the operator who creates the access
-   * rules must know the name beforehand.
+   * Derives the number in a region's Kafka user name from the current time in seconds. A restore would reset a counter, and so make old certificates valid again. Without Kafka admin rights the number is always 1, because an operator must create the user's ACLs in advance.
    */
   @Override
   public int lowestGeneration() {

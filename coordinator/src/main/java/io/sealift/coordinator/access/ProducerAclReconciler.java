@@ -46,7 +46,7 @@ final class ProducerAclReconciler {
             && Duration.between(appliedAt, now).abs().compareTo(RECHECK) > 0;
     if (view.incomplete().isEmpty() && (isDue || !applied.equals(Optional.of(wanted)))) {
       applied = Optional.empty();
-      // Also revokes the users of access keys that a restore or a rebuild has dropped.
+      // Revoke every producer's Kafka user that has no valid access key, including keys that a restore or a rebuild has dropped.
       admin.revoke(wanted::excludes);
       admin.provision(wanted, replicas);
       applied = Optional.of(wanted);

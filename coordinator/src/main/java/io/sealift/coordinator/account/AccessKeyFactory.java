@@ -11,7 +11,7 @@ import java.security.MessageDigest;
  * form. Safe for use by many threads.
  */
 public record AccessKeyFactory(SecretSealer sealer, IdSource ids) {
-  /** A new access key. {@code sealedSecret} is the form to store. */
+  /** A new access key. {@code sealedSecret} is its secret, encrypted for storage in the journal. */
   public record GeneratedKey(AccessKey key, String sealedSecret) {}
 
   public GeneratedKey create() {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * journal. Safe for use by many threads.
  */
 public final class AccessKeyUseTracker {
-  /** How often {@link #flush} should be called. A crash loses the uses of this time. */
+  /** How often {@link #flush} should be called. A crash loses the last-use times collected since the previous call. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private static final int KEYS_AT_ONCE = 1_000;
@@ -33,7 +33,7 @@ public final class AccessKeyUseTracker {
     unrecorded.put(caller.accessKeyId(), now.truncatedTo(ChronoUnit.SECONDS));
   }
 
-  /** Takes every message of an agent, and notes the keys that hosts have used at its site. */
+  /** Records the access keys that an agent reports as used by hosts at its site. Ignores other messages. */
   public void onAgentMessage(ClusterView view, AgentMessage message, Instant at) {
     if (message instanceof AgentMessage.ViewApplied report) {
       report.usedAccessKeys().stream()
@@ -56,7 +56,7 @@ public final class AccessKeyUseTracker {
   }
 
   /**
-   * Sends the uses that the journal lacks, if there are any. If that fails, the next call sends
+   * Sends the engine the last-use times of access keys that the journal does not have yet. If that fails, the next call sends
    * them again.
    */
   public void flush(ClusterView view, CommandSender sender) {

@@ -22,7 +22,7 @@ public final class AuthFailureLimiter {
   private static final int USUAL = 100;
   private static final int MAX_ADDRESSES = 10_000;
   private static final long MINUTE_SECONDS = 60;
-  // Addresses for which there is no room are counted together.
+  // Once MAX_ADDRESSES addresses are tracked, all further addresses share this map key.
   private static final String OTHERS = "others";
 
   private final int most;
@@ -41,7 +41,7 @@ public final class AuthFailureLimiter {
     return new AuthFailureLimiter(USUAL, meters);
   }
 
-  /** Counts a refusal. Returns it, or above the limit one without the reason. */
+  /** Counts a failed authentication, and returns the exception to throw: {@code refusal} itself, or {@code TOO_MANY_REQUESTS} if the address is over its limit. */
   public RefusedException counted(RefusedException refusal, String address, Instant now) {
     return count(address, now)
         ? refusal
@@ -51,7 +51,7 @@ public final class AuthFailureLimiter {
             "too many failed attempts from this address, try again in a minute");
   }
 
-  /** Counts a refusal. Returns whether the address is still within its limit. */
+  /** Counts a failed authentication. Returns whether the address is still within its limit. */
   public boolean count(String address, Instant now) {
     int count = increment(address, Math.floorDiv(now.getEpochSecond(), MINUTE_SECONDS));
     refusals.increment();

@@ -80,7 +80,7 @@ public final class Authenticator {
   }
 
   /**
-   * Checks a request's head. The caller must leave out headers that were sent more than once.
+   * Verifies the signature over a request's method, URL and headers. The caller must leave out headers that were sent more than once.
    *
    * @param alsoSigned the headers that must be signed in addition to the usual ones
    * @throws RefusedException with {@code MALFORMED_SIGNATURE}, {@code UNKNOWN_ACCESS_KEY}, {@code
@@ -128,7 +128,7 @@ public final class Authenticator {
   }
 
   /**
-   * Refuses all requests while the view may contain deleted access keys and images.
+   * Refuses the request if this coordinator's copy of the cluster state is outdated, because that copy may still contain deleted access keys and images.
    *
    * @throws RefusedException with {@code UNAVAILABLE} if the view is outdated
    */
@@ -160,9 +160,7 @@ public final class Authenticator {
 
   /**
    * Checks for a replay across the cluster: fails with {@code NONCE_USED} if another coordinator
-   * has accepted the request. A request with an effect waits for the log, where the first claim
-   * wins. A request without effect does not wait: the log only announces its nonce to the other
-   * coordinators.
+   * has accepted the request. A request that changes something waits until the shared {@link NonceLog} confirms that its nonce is new. A read-only request only publishes its nonce, and does not wait.
    */
   public CompletionStage<Authentication> checkReplay(
       Authentication authentication, ReplayEffect effect) {

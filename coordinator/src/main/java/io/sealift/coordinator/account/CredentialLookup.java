@@ -65,7 +65,7 @@ final class CredentialLookup {
         new SealedCredential(Optional.empty(), Status.UNKNOWN, NOBODY, sealer.seal(NOBODY, NOBODY));
   }
 
-  /** Looks up the key. Fast enough to run under the view's lock. */
+  /** Looks up an access key without decrypting its secret, which is fast enough to run under the cluster state's lock. Returns a dummy for an unknown id. */
   SealedCredential find(ClusterState state, String accessKeyId) {
     return state
         .accessKeys()
@@ -108,7 +108,7 @@ final class CredentialLookup {
     return new Credential(stored.identity(), stored.status(), secret.get());
   }
 
-  /** Looks up the key under the view's lock, and unseals its secret afterwards. */
+  /** Looks up an access key under the cluster state's lock, and decrypts its secret after releasing the lock. */
   Credential read(ClusterView view, String accessKeyId) {
     return open(view.read(state -> find(state, accessKeyId)));
   }

@@ -15,8 +15,7 @@ import java.util.Optional;
 /**
  * The authenticated caller.
  *
- * @param role the account's role. A scope lowers it to viewer for pull, and otherwise to at most
- *     operator
+ * @param role the account's role. An access key with the {@code pull} scope is only a viewer; one with another scope is at most an operator
  * @param accessKeyId the key that signed the request, or that its token or session belongs to
  * @param hasSigned false for a token or a session
  */
@@ -65,7 +64,7 @@ public record Identity(
     return expiresAt.filter(end -> !now.isBefore(end)).isPresent();
   }
 
-  /** Returns the wanted time, or less if the access key expires earlier. */
+  /** Returns {@code wanted}, capped at the time left until the caller's access key expires. */
   public Duration limit(Duration wanted, Instant now) {
     return expiresAt
         .map(end -> Duration.between(now, end))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * which they expire. Safe for use by many threads.
  *
  * <p>The cache never forgets a nonce to make room. If it is full, it refuses new requests of this
- * coordinator. An account leaves room for other accounts, and a key for other keys. Nonces of other
+ * coordinator. No single account or access key may fill the cache. Nonces of other
  * coordinators are always added, because the limit applies at every coordinator.
  *
  * <p>If the clock was ahead and is set back, the cache may have forgotten nonces too early. It then
@@ -32,7 +32,7 @@ public final class NonceCache {
   enum UseResult {
     FRESH,
     USED,
-    /** The nonce may have been used and forgotten. */
+    /** The cache has already evicted nonces with this expiry time, so it cannot rule out a replay. */
     FORGOTTEN,
     FULL
   }
@@ -44,8 +44,7 @@ public final class NonceCache {
   private final UnaryOperator<String> accountOfKey;
 
   /**
-   * For each minute, the number of nonces of each account. They count by account, so that deleting
-   * a key frees no room.
+   * The number of cached nonces, by expiry minute and account. Counting by account stops an account from evading its limit by replacing access keys.
    */
   private final Map<Long, Map<String, Integer>> counts = new HashMap<>();
 
@@ -65,7 +64,7 @@ public final class NonceCache {
 
   /** Records a nonce that must not be used again before {@code expires}. */
   UseResult use(String accessKeyId, String text, Instant expires, Instant now) {
-    // Look up the account before taking this cache's lock, because the view has another lock.
+    // Look up the account before taking this cache's lock, because the lookup takes the cluster state's lock.
     return use(accountOfKey.apply(accessKeyId), accessKeyId, text, expires, now);
   }
 
@@ -92,7 +91,7 @@ public final class NonceCache {
   }
 
   /**
-   * Records a claim from the log. Every coordinator must pass the claims in the same order.
+   * Records a coordinator's claim to have accepted a nonce, as read from the {@link NonceLog}. Every coordinator must pass the claims in the same order.
    *
    * @return whether it is the first claim for its nonce
    */
@@ -143,8 +142,7 @@ public final class NonceCache {
   }
 
   /**
-   * Remembers a minute as forgotten only if it had nonces. Otherwise, after a clock was a day
-   * ahead, every request of the next day would be refused.
+   * Records that the nonces expiring in this minute were evicted, so that requests with that expiry are refused as possible replays. Call it only for minutes that had nonces, so that a clock that ran ahead does not block all the time that it skipped.
    */
   private void forgotten(long minute) {
     forgottenMinutes.add(minute);

@@ -9,7 +9,7 @@ public interface NonceLog {
   void announce(String accessKeyId, String nonce, Instant expires);
 
   /**
-   * Returns whether this is the cluster's first claim for the nonce. Fails with an {@link
+   * Publishes the nonce, and returns whether no coordinator has published it before. Fails with an {@link
    * io.sealift.coordinator.engine.EngineUnavailableException} if the log does not answer in time.
    */
   CompletionStage<Boolean> claim(String accessKeyId, String nonce, Instant expires);

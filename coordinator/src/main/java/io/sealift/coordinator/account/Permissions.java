@@ -37,12 +37,11 @@ import java.util.stream.Stream;
 
 /**
  * Decides what an access key with a scope or an expiry may do, for all interfaces. An action that
- * is not listed here is refused. So a new action is closed to these keys until it is added. Actions
- * have the names of the audit log.
+ * is not listed here is refused. So a new action is closed to these keys until it is added. Actions are named as in the audit log.
  */
 public final class Permissions {
   /**
-   * The actions of a {@code pull} key. Those that return lists must filter by {@code
+   * The API actions allowed to an access key with the {@code pull} scope. Actions that return lists must filter by {@code
    * Identity#covers}.
    */
   private static final Set<String> PULL =
@@ -85,9 +84,7 @@ public final class Permissions {
           KeyApi.GET_KEY.toString());
 
   /**
-   * The actions of a {@code seed} key: those of {@code login}, {@code status} and {@code image
-   * import}. There is no list of images, because their digests would let a thief of the key claim
-   * to seed them.
+   * The API actions allowed to an access key with the {@code seed} scope: those that the commands {@code login}, {@code status} and {@code image import} need. Listing images is excluded, because a thief of the key could use the listed digests to start bogus imports.
    */
   private static final Set<String> SEED =
       Set.of(
@@ -139,7 +136,7 @@ public final class Permissions {
   }
 
   /**
-   * Adapts a suggested command to the caller, or adds who must be asked to run it.
+   * Adapts the command that an error message suggests to the caller's rights. If the caller may not run it, adds a hint such as "ask an administrator".
    *
    * @param owner the account with the objects that the remedy names
    */
@@ -159,7 +156,7 @@ public final class Permissions {
         : new Remedy("%s (ask %s)".formatted(remedy.purpose(), who), command, remedy.arguments());
   }
 
-  /** Refuses an expired key, and an action that the scope does not have. */
+  /** Refuses the request if the caller's access key has expired, or if its scope does not allow the action. */
   static void requireAction(Identity caller, String action, Instant now) {
     if (caller.hasExpired(now)) {
       throw new RefusedException(

@@ -37,7 +37,7 @@ public final class RecordAuthenticator implements RequestAuthenticator {
     this.topic = topic;
   }
 
-  /** Refuses viewers too, because every record asks for a change. */
+  /** Verifies the signature of a Kafka request, and returns the sender's account. Read-only accounts are refused, because every such request changes something. */
   @Override
   public AccountId authenticate(
       ClusterState state, Map<String, String> headers, byte[] value, Instant now)
@@ -65,7 +65,7 @@ public final class RecordAuthenticator implements RequestAuthenticator {
   }
 
   /**
-   * Checks the key's permissions. A cancel needs the same ones as the REST endpoint that cancels.
+   * Checks that the access key may send this Kafka request. Cancelling a job needs the same permissions as in the REST API.
    */
   private void requireRights(
       ClusterState state, Identity identity, Optional<CopyJobId> cancelledJob, Instant now)

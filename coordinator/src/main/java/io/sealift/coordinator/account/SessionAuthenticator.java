@@ -29,7 +29,7 @@ public final class SessionAuthenticator {
   private static final Duration LINK_VALIDITY = Duration.ofMinutes(2);
   private static final Duration RENEWED_WHEN_LEFT = Duration.ofMinutes(25);
   private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
-  // Request nonces contain no spaces, so these prefixes keep sessions and links apart from them.
+  // Prefixes under which ended sessions and used sign-in links are stored in the nonce cache. They contain a space, so they cannot collide with the nonces of requests.
   private static final String END = "session ";
   private static final String LINK = "link ";
 
@@ -86,8 +86,7 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks a link, and uses it up at this coordinator. {@link Authenticator#checkReplay} must then
-   * decide whether another coordinator was first.
+   * Verifies a one-time sign-in link, and marks it as used at this coordinator. The caller must then call {@link Authenticator#checkReplay} to detect an earlier use at another coordinator.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the link is invalid, used or expired
    */
@@ -113,7 +112,7 @@ public final class SessionAuthenticator {
         .remedy("for a new link", "console");
   }
 
-  /** Creates the first token of a session for a caller whose link was redeemed. */
+  /** Creates the first token of a session for a caller who has presented a valid one-time sign-in link. */
   public SessionToken start(Identity caller, String sessionId, Instant now) {
     return claim(
         new AccessKey(caller.accessKeyId(), credentials.read(view, caller.accessKeyId()).secret()),
@@ -122,7 +121,7 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Returns the secret that the session's page sends in addition to the cookie. The token must have
+   * Returns the secret that the console's JavaScript must send with each request in addition to the session cookie, like a CSRF token. The token must have
    * been accepted before.
    */
   public String pageSecret(SessionToken token) {
@@ -130,7 +129,7 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks a request by the token in its cookie and by the secret that only the page knows.
+   * Authenticates a browser's request by the session token in its cookie and by {@code pageSecret}, which the console's JavaScript sends like a CSRF token.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */
@@ -143,7 +142,7 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Checks only the token. The session must have been authenticated before with its page secret.
+   * Checks that a session token is still valid. This does not check the CSRF secret ({@link #pageSecret}), so use it only for a request that is already fully authenticated.
    *
    * @throws RefusedException with {@code UNAUTHENTICATED} if the session is invalid or has ended
    */

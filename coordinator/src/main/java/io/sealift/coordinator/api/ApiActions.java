@@ -5,7 +5,7 @@ import io.sealift.coordinator.alibaba.kms.KmsServices;
 import io.sealift.coordinator.alibaba.ros.StackActions;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistry;
 
-/** Lists all actions of the RPC interfaces. */
+/** Builds the registry of all actions of the Alibaba Cloud compatible RPC APIs, such as ECS and KMS. */
 public final class ApiActions {
   private ApiActions() {}
 

@@ -257,7 +257,7 @@ public final class ApiServer implements AutoCloseable {
         });
   }
 
-  /** Returns the methods of each path below {@code /}. A path parameter starts with a colon. */
+  /** Returns the HTTP methods that each route's path supports. A path parameter starts with a colon. */
   Map<String, List<String>> methods() {
     return methods;
   }
@@ -272,7 +272,7 @@ public final class ApiServer implements AutoCloseable {
     return listen(server, settings.bindHost(), settings.port());
   }
 
-  /** Like {@link #start}, for a further port on the loopback address, if any. It has no TLS. */
+  /** Also serves the API without TLS on this port of 127.0.0.1. Does nothing if the port is empty. */
   public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
     hasLoopback = port.isPresent();
     if (hasLoopback) {
@@ -281,8 +281,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   /**
-   * Like {@link #start}, for the port of the metrics. It shares the API's limits. After {@link
-   * #startOnLoopback}, a loopback address has no TLS.
+   * Starts the metrics server, and returns its port. It shares the API's connection limits. On a loopback address, it uses plain HTTP if {@link #startOnLoopback} has opened a port before.
    */
   public int startMetrics(String host, int port) throws IOException, InterruptedException {
     return listen(hasLoopback && Loopback.isLoopback(host) ? plainMetrics : metrics, host, port);

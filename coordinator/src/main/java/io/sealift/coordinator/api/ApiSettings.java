@@ -12,7 +12,7 @@ import java.util.Optional;
  * The address and the limits of the API.
  *
  * @param port 0 chooses a free port
- * @param limits if there are more connections, one is closed at once
+ * @param limits the maximum number of connections, and their timeouts
  * @param maxEventStreams how many event streams may be open at once
  * @param oldSignature whether the older {@code HMAC-SHA1} signature is accepted
  * @param kmsRegion the region of KMS requests that name none

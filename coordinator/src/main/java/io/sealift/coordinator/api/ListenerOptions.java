@@ -51,7 +51,7 @@ final class ListenerOptions {
         .setHttp2ClearTextEnabled(false)
         .setCompressionSupported(false)
         .setDecompressionSupported(false)
-        // The compression handlers fail with stack traces on long pipelines of requests.
+        // Disabled, because these handlers log stack traces if a client pipelines many requests.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setHandle100ContinueAutomatically(false);

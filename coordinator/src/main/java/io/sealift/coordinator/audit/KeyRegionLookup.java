@@ -3,7 +3,7 @@ package io.sealift.coordinator.audit;
 import io.sealift.coordinator.query.ClusterView;
 import java.util.Optional;
 
-/** Looks up the keys that requests refer to. */
+/** Finds the region of an encryption key, for audit records. */
 @FunctionalInterface
 public interface KeyRegionLookup {
   /** Returns the region of a key, or empty for an unknown id. */

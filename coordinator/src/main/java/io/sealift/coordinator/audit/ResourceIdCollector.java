@@ -21,14 +21,14 @@ final class ResourceIdCollector {
   private static final int MAX_THINGS = 50;
   private static final int MAX_DEPTH = 8;
   private static final Pattern INDEX = Pattern.compile("\\.[0-9]{1,4}(?=\\.|$)");
-  // Ids of the request itself and of its sender, which other fields of a record hold.
+  // Id fields to ignore. They identify the request or its sender, which the audit record stores separately.
   private static final Set<String> NOT_RESOURCES =
       Set.of("requestid", "hostid", "ownerid", "resourceownerid", "taskids");
-  // Accounts that an image is shared with, or no longer shared with.
+  // The request fields that list accounts that an image is shared with, or no longer shared with.
   private static final Set<String> ACCOUNTS =
       Set.of("addaccount", "removeaccount", "addaccounts", "removeaccounts");
 
-  // These fields take an id or a name.
+  // Request fields that may hold an id or an image name. Only ids are recorded.
   private static final Set<String> REFERENCES = Set.of("image", "imageid", "baseid");
   private static final Pattern IMAGE_OR_SNAPSHOT = Pattern.compile("[ms]-[a-z0-9]{1,32}");
 
@@ -108,7 +108,7 @@ final class ResourceIdCollector {
     }
   }
 
-  // The number of ids in a request is limited only by its size. A record keeps the first ones.
+  // Adds an id to the set, or only counts it once the set is full, so that a huge request cannot inflate its audit record.
   private void put(Set<String> things, String value) {
     String id = shortened(value);
     if (things.size() < MAX_THINGS) {
@@ -118,7 +118,7 @@ final class ResourceIdCollector {
     }
   }
 
-  /** Returns the number of ids that the record leaves out, or empty if it has all. */
+  /** Returns the number of ids that did not fit into the audit record, or empty if all did. */
   Optional<Integer> omitted() {
     return omitted > 0 ? Optional.of(omitted) : Optional.empty();
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The clocks at one round of the backups.
+ * The clock readings for one pass of the periodic backup loop.
  *
  * @param now the wall-clock time
  * @param steady a monotonic time, for measuring waits

@@ -16,8 +16,8 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves the superseded records of hosts out of a backup. Kafka compacts the journal only after an
- * hour, so any host's key could otherwise inflate the backup by repeating one request. Confined to
+ * Compacts the journal records that hosts can cause, such as reports and holds, so that a backup omits their superseded values. Kafka compacts the journal only after an
+ * hour, so any host could otherwise inflate the backup by repeating one request. Confined to
  * one thread.
  */
 final class BackupCompaction {
@@ -48,7 +48,7 @@ final class BackupCompaction {
       generation = owner;
     }
     if (key.startsWith(CommandOutcome.KIND)) {
-      return; // After a restore, no request waits for its answer.
+      return; // Skip command results: no client waits for them after a restore.
     }
     if (KINDS.stream().noneMatch(key::startsWith)) {
       writer.write(key, value, headers);
@@ -67,7 +67,7 @@ final class BackupCompaction {
     pending.clear();
   }
 
-  /** Like {@link BackupWriter#end}. */
+  /** Writes the buffered records and the backup's end mark, and returns the number of records. */
   long end() throws IOException {
     flush();
     return writer.end();

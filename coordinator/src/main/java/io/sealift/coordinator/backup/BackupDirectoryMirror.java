@@ -23,7 +23,7 @@ final class BackupDirectoryMirror implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /**
-   * The result of the last attempt.
+   * The result of the last attempt to copy a backup to the user's directory.
    *
    * @param isElsewhere false if the directory is in the file system of the original
    */
@@ -59,7 +59,7 @@ final class BackupDirectoryMirror implements AutoCloseable {
     try {
       // Throws if the directory is missing, on purpose: its drive may be unmounted.
       Object device = Files.getAttribute(path, "unix:dev");
-      // Never add a backup twice, or a rollback of this machine would make an old one the newest.
+      // Skip a backup that the directory already has. Otherwise, after this machine is rolled back, an old backup would be stored again and count as the newest.
       if (directory.list().stream()
           .noneMatch(one -> one.backup().id().equals(newest.backup().id()))) {
         directory.pruneAround(

@@ -25,18 +25,17 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Exchanges backups with one site: it asks for those of the key ring, and sends those of the head
- * office. Confined to the thread of the backups, except {@link #onAgentMessage}.
+ * Exchanges backups with one site: requests the backups of the site's key ring, and sends the site the head office's backups. Confined to the thread of the backups, except {@link #onAgentMessage}.
  */
 final class BackupExchange {
-  /** The chunk size for sending a backup: 4 s at 256 kbit/s, which bounds the delay of a view. */
+  /** The chunk size for sending a backup to a site. A chunk takes 4 s at 256 kbit/s, so it only briefly delays the view updates queued behind it. */
   private static final int PIECE_BYTES = 128 << 10;
 
   /** The average traffic allowed for resending backups without a relevant change: 10 MB a month. */
   private static final int IDLE_BYTES_PER_SECOND = 4;
 
   /**
-   * A site's last backup report on disk, because Kafka drops an offline site's report after a day.
+   * A site's last report about its backups. It is saved in a file, because Kafka drops an offline site's report after a day.
    */
   private record SavedReport(String principal, BackupsChecked report) {}
 
@@ -72,7 +71,7 @@ final class BackupExchange {
     this.report = savedReport;
   }
 
-  /** Keeps only the last message of each kind, so a flood needs no memory. */
+  /** Buffers an agent's backup message for the next {@link #update}. Only the last message of each type is kept, so a flood cannot exhaust memory. */
   void onAgentMessage(AgentMessage message) {
     if (message instanceof BackupsChecked checked) {
       report = Optional.of(checked);
@@ -81,7 +80,7 @@ final class BackupExchange {
     }
   }
 
-  /** Stores the received data, and returns the state of the region's backups. */
+  /** Saves the key ring backup and the report that the site has sent since the last call, and returns the state of the region's backups. */
   RegionBackups update(
       Optional<KeyRingId> ringId,
       BackupSigners signers,
@@ -92,7 +91,7 @@ final class BackupExchange {
     Optional<BackupsChecked> last = report;
     List<StoredBackup> stored = List.of();
     try {
-      // Prune daily, so that destroyed keys also expire from the backups of a silent site.
+      // Prune daily even if the site sends no new backup, so that old backups with destroyed keys still expire.
       if (prunedAt.plus(BackupClockReadings.DAILY).isBefore(time.steady())) {
         prunedAt = time.steady();
         directory.prune(time.certain());
@@ -178,7 +177,7 @@ final class BackupExchange {
     return Optional.empty();
   }
 
-  /** Whether the site still owes a backup. */
+  /** Whether a key ring backup was requested from the site and has not arrived yet. */
   boolean isAsked() {
     return askedFor.isPresent();
   }
@@ -195,7 +194,7 @@ final class BackupExchange {
       return Optional.empty();
     }
     BackupsChecked site = facts.report().orElseThrow();
-    // A begun backup is finished first. Otherwise a slow site might never get a whole one.
+    // Finish sending a partly received backup before starting a newer one. Otherwise a slow site might never get a complete backup.
     SealedBackup backup =
         own.stream()
             .map(StoredBackup::backup)
@@ -219,8 +218,7 @@ final class BackupExchange {
   }
 
   /**
-   * Whether the site needs the newest backup. Without a change, a large backup is sent less often,
-   * so that an idle site stays cheap.
+   * Whether the head office's newest backup must be sent to the site. If the site has an equivalent backup, the resend interval grows with the backup's size, to limit idle traffic.
    */
   private static boolean needs(RegionBackups facts, StoredBackup newest) {
     long seconds =

@@ -15,14 +15,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The result of one round of the backups, and the status that follows from it. It rests on files
- * that their holders have checked, and not on messages that were sent.
+ * The result of one pass of the periodic backup loop, from which each machine's backup status is derived. A backup counts as stored only once its receiver has verified the file.
  *
  * @param own the head office's backups, the newest first
  * @param isCurrent whether the newest one has all changes that matter
  * @param failure why the last attempt to make one has failed
- * @param copy absent unless the user has named a directory, and there is a backup
- * @param excess the largest part of a backup that no branch takes, and no other disk has
+ * @param copy the result of copying the newest backup to the user's backup directory, if there is one
+ * @param excess describes the backup's largest part, if the backup is too large to send to sites and is on no other disk
  */
 @RecordBuilder
 record BackupRoundResult(
@@ -34,7 +33,7 @@ record BackupRoundResult(
     Optional<String> excess,
     List<RegionBackups> regions)
     implements BackupRoundResultBuilder.With {
-  /** A backup is outdated at this age, which exceeds a weekend without power. */
+  /** The age at which a backup counts as outdated. It is long enough for a machine to be off over a weekend. */
   private static final Duration OLD = Duration.ofDays(3);
 
   /** The state before the first backup round has run. */
@@ -82,7 +81,7 @@ record BackupRoundResult(
         .findFirst();
   }
 
-  /** Returns the head office, and then the regions. No state is {@code PENDING} yet. */
+  /** Returns the backup status of the head office, followed by that of each region. Never uses {@code PENDING}; the caller applies that grace period. */
   List<MachineBackupJson> machines(BackupClockReadings time) {
     MachineBackupJson headOffice = headOffice(time);
     return Stream.concat(
@@ -137,7 +136,7 @@ record BackupRoundResult(
     if (awaitsDirectory()) {
       return row.in(BackupState.UNSENT, "it is not in %s yet".formatted(copy.get().directory()));
     }
-    // An oversized backup is unsent even if a branch has an equivalent one, which is not renewed.
+    // Report a backup that is too large to send as UNSENT even if a remote site has an older equivalent, because that copy will never be refreshed.
     if (excess.isPresent() && branches().findAny().isPresent()) {
       return row.in(
           BackupState.UNSENT,
@@ -154,7 +153,7 @@ record BackupRoundResult(
     return row.in(BackupState.UNSENT, "no branch has received it yet");
   }
 
-  /** Whether neither the backup directory nor its size keeps the newest backup from being safe. */
+  /** Whether the newest backup waits only for remote sites: it is not too large to send, and no copy to the user's backup directory is pending. */
   boolean isReadyForBranches() {
     return !awaitsDirectory() && excess.isEmpty();
   }
@@ -186,8 +185,7 @@ record BackupRoundResult(
 
   private MachineBackupJson region(
       RegionBackups region, MachineBackupJson headOffice, BackupClockReadings time) {
-    // A key ring on the head office's machine is stored elsewhere only within that machine's
-    // backup.
+    // If the region runs on the head office's machine, its key ring reaches other machines only inside the head office's backup.
     boolean isInside = region.isLocal() || region.report().isEmpty();
     List<String> places = isInside ? headOffice.keptAt() : List.of(MachineBackupJson.HEAD_OFFICE);
     MachineStatus row =

@@ -13,12 +13,12 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds out who has made the head office's backup too large for the branches. */
+/** Finds the records that have made the head office's backup too large to send to the sites. */
 final class BackupSizeAnalysis {
   private BackupSizeAnalysis() {}
 
   /**
-   * Returns the party with the most bytes, as {@code the jobs of account acme}. Reads all entities.
+   * Describes the group of journal records that takes the most bytes, such as {@code the jobs of account acme}. Reads all entities.
    */
   static String heaviest(Collection<Entity> entities) {
     Map<String, Long> bytes = new TreeMap<>();
@@ -47,7 +47,7 @@ final class BackupSizeAnalysis {
     } else if (entity instanceof Snapshot snapshot) {
       return "the images of account " + snapshot.account();
     }
-    // Keep two segments of the key: for aliases, groups and names, the second is the account.
+    // Group other records by the first two path elements of their journal key: the record type and, for aliases, groups and names, the account.
     return "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
   }
 }

@@ -26,9 +26,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Decides which changes are worth a new backup at every site. After a restore, images and copies
- * come back from the stores, but rights, rules and versions do not. A site can change none of these
- * at will, so it cannot make the others download backups.
+ * Decides which changes of the cluster state trigger a new backup of the head office. These are rights, rules and versions, which a restore cannot recover from the stores. A site cannot change them at will, so it cannot force other sites to download backups.
  */
 final class BackupTriggers {
   private BackupTriggers() {}
@@ -54,8 +52,7 @@ final class BackupTriggers {
   }
 
   /**
-   * Hashes the relevant state for a backup's label. The secrets in the parts make the hash
-   * unguessable.
+   * Hashes all state that triggers a new backup when it changes. The hash may appear in the backup's unencrypted header, because the secrets in {@code parts} make it unguessable.
    *
    * @param request changes each time that an administrator asks for a backup
    */
@@ -74,9 +71,9 @@ final class BackupTriggers {
       digest.update(json.writeValueAsBytes(decided(entity)));
     }
     for (RegionBackups region : regions) {
-      // A ring backup under the new recovery key is a change, because the old key may be lost.
+      // Trigger a backup when a region's key ring backup switches to the new recovery key, because the old recovery key may be lost.
       digest.update(json.writeValueAsBytes(region.last().map(last -> last.backup().isFor(key))));
-      // Each change of a local key ring counts, because only this backup takes it off the machine.
+      // Trigger a backup at each change of a key ring on the head office's machine, because only the head office's backup carries that ring to other machines.
       digest.update(
           json.writeValueAsBytes(
               region
@@ -87,7 +84,7 @@ final class BackupTriggers {
     return Hashes.shortName(digest.digest());
   }
 
-  /** Leaves out the fields that only track running work. */
+  /** Returns the entity without the fields that only track running work, so that they trigger no backup. */
   private static Object decided(Entity entity) {
     if (entity instanceof Version version) {
       return version.withCopies(List.of()).withExpiredAt(Map.of());

@@ -51,13 +51,13 @@ public final class ClusterBackups implements AutoCloseable {
 
   private static final Duration STEP = Duration.ofMillis(500);
 
-  /** The number of steps between two rounds while nothing changes. */
+  /** While nothing changes, the backups are checked once per this many {@link #STEP} intervals. */
   private static final int QUIET_STEPS = 10;
 
-  /** A backup that lags for a shorter time is no problem, because it is probably on its way. */
+  /** The grace period before an outdated or unsent backup is reported as a problem. */
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
-  /** A backup on request waits this long for the key rings. */
+  /** How long a backup that a user has requested waits for the sites' key ring backups. */
   private static final Duration RING_TIMEOUT = Duration.ofSeconds(15);
 
   private static final int REMEMBERED_BOOTS = 100;
@@ -66,7 +66,7 @@ public final class ClusterBackups implements AutoCloseable {
    * The channel for backup messages to the sites.
    *
    * @param owner whether this coordinator owns the engine. Only the owner sends its backups
-   * @param sender may lose a message
+   * @param sender sends a message to a region, without a guarantee of delivery
    */
   public record SiteChannel(
       BooleanSupplier owner,
@@ -88,7 +88,7 @@ public final class ClusterBackups implements AutoCloseable {
   private volatile long finished;
   private volatile Instant roundBegunAt = Instant.MAX;
 
-  // Only the rounds use these fields.
+  // The following fields are confined to the background thread that calls runRound.
   private long begun;
   private Instant begunAt = Instant.MIN;
   private Set<String> ownBoots = Set.of();
@@ -137,7 +137,7 @@ public final class ClusterBackups implements AutoCloseable {
     }
   }
 
-  /** Returns the region's exchange. A replaced machine gets a new one, without the old reports. */
+  /** Returns the object that exchanges backups with the region's current machine, or creates it. */
   private BackupExchange exchange(Region region) {
     return exchanges.computeIfAbsent(region, any -> new BackupExchange(region, files));
   }
@@ -147,7 +147,7 @@ public final class ClusterBackups implements AutoCloseable {
     requested.incrementAndGet();
   }
 
-  /** Does all work that is due. Only for one thread, and only in place of {@link #start}. */
+  /** Creates and sends all backups that are due. Use from one thread, instead of {@link #start}. */
   public void runRound(SiteChannel sites) throws InterruptedException {
     BackupClockReadings time = time();
     roundBegunAt = time.steady();
@@ -159,7 +159,7 @@ public final class ClusterBackups implements AutoCloseable {
     try {
       Optional<String> incomplete = view.incomplete();
       if (incomplete.isPresent()) {
-        // With an incomplete view, a backup could lack a key ring and displace a complete one.
+        // Make no backup while journal records are unreadable, because it could lack a key ring.
         end(facts.failed(incomplete.get()), time, true);
         return;
       }
@@ -207,7 +207,7 @@ public final class ClusterBackups implements AutoCloseable {
     return regions;
   }
 
-  /** This machine's recent boot ids, because a local agent's last report may predate a reboot. */
+  /** Returns this machine's recent boot ids, which identify reports from agents on this machine. */
   private Set<String> ownBoots() throws IOException {
     if (ownBoots.isEmpty()) {
       Path file = files.backups().resolve("boot-ids");
@@ -223,8 +223,7 @@ public final class ClusterBackups implements AutoCloseable {
           Directories.createMissingPrivate(files.backups());
           AtomicFile.writePrivate(file, String.join("\n", all));
         } catch (IOException e) {
-          // On a full disk, the round must get as far as deleting old backups. The next one tries
-          // again.
+          // Ignore the failure, so that old backups are still deleted when the disk is full. The next call tries to write the file again.
           return Set.copyOf(all);
         }
       }
@@ -303,7 +302,7 @@ public final class ClusterBackups implements AutoCloseable {
         now, steady.instant(), confirmed.isBefore(now) ? confirmed : now);
   }
 
-  /** Returns the status of the last round without disk access; no machines before the first. */
+  /** Returns each machine's cached backup status. It is empty until the first backup check. */
   public BackupApi.BackupsJson status() {
     boolean isRunning = finished < requested.get();
     BackupClockReadings time = time();
@@ -330,17 +329,17 @@ public final class ClusterBackups implements AutoCloseable {
             .isAfter(time.steady());
   }
 
-  /** Whether the region's agent has last reported from this machine. */
+  /** Whether the region's agent runs on this coordinator's machine, as of its last report. */
   public boolean isLocal(RegionId region) {
     return facts.regions().stream().anyMatch(one -> one.id().equals(region) && one.isLocal());
   }
 
-  /** Whether an unsent backup of the head office only waits for a branch to receive it. */
+  /** Whether only the transfer to a remote site remains to make the head office's backup safe. */
   public boolean isReadyForBranches() {
     return facts.isReadyForBranches();
   }
 
-  /** The backup files that the last round found. */
+  /** The backup files that the last periodic check found. */
   public List<BackupApi.BackupFileJson> files() {
     return facts.files();
   }
@@ -350,7 +349,7 @@ public final class ClusterBackups implements AutoCloseable {
   }
 
   /**
-   * Reads the recovery file uncached, because a local command may just have written it.
+   * Reads the public recovery key's file. It is not cached, because local commands can change it.
    *
    * @throws RefusedException with {@code CONFLICT} if it cannot be read
    */
@@ -363,7 +362,7 @@ public final class ClusterBackups implements AutoCloseable {
   }
 
   /**
-   * Updates the recovery file. The function gets the current content, and may throw.
+   * Updates the public recovery key's file. {@code change} gets the current content, and may throw.
    *
    * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written
    */

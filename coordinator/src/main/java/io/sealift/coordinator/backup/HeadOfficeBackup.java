@@ -17,12 +17,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Writes the one file that brings the head office back: its journal, secrets and settings, and the
- * last backup of each key ring. Agents have encrypted those, so a coordinator never opens a ring.
+ * Collects the content of the head office's backup: its journal, secrets and settings, and the
+ * last backup of each key ring. Agents have encrypted the key ring backups, so a coordinator never sees their keys.
  */
 public record HeadOfficeBackup(CoordinatorFiles files, JournalTopic journal, MachineFiles machine)
     implements BackupSource {
-  /** The name of the coordinator's own part. The next constants name the files in it. */
+  /** The name of the backup's section with the coordinator's own files, such as {@code secrets.key}. */
   public static final String PART = "journal";
 
   public static final String SECRETS = "secrets.key";

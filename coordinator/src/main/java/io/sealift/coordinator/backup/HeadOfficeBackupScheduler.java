@@ -40,11 +40,11 @@ final class HeadOfficeBackupScheduler {
   private static final Duration DELAY = Duration.ofSeconds(10);
 
   /**
-   * A standby waits longer, because the owner's backup usually appears in their shared directory.
+   * The delay between a change and its backup on a standby coordinator. It is long, because the active coordinator's backup usually appears in their shared directory.
    */
   private static final Duration STANDBY_DELAY = Duration.ofMinutes(2);
 
-  /** A pause follows each backup, so that those of a large journal take at most 5 % of the time. */
+  /** The pause after a backup, as a multiple of its duration, so that backups take at most 5 % of the time. */
   private static final int PAUSE_FACTOR = 20;
 
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(20);
@@ -88,7 +88,7 @@ final class HeadOfficeBackupScheduler {
     return failure;
   }
 
-  /** Names the largest part of the newest backup, if that is too large for the branches. */
+  /** If the newest backup is too large to send to the sites, describes the records that take the most space in it. */
   Optional<String> excess(List<StoredBackup> stored) {
     if (stored.isEmpty() || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_SIZE) {
       return Optional.empty();
@@ -121,7 +121,7 @@ final class HeadOfficeBackupScheduler {
               recovery.keys().current(),
               lastRequest(isForced));
       List<StoredBackup> stored = list(recovery.keys().current());
-      // Two coordinators with different settings must not replace each other's backup endlessly.
+      // If this coordinator has already saved this state, also accept the second newest backup. Otherwise two coordinators with different settings would take turns writing backups endlessly.
       Optional<StoredBackup> last =
           stored.stream()
               .limit(state.equals(savedState) ? 2 : 1)
@@ -146,8 +146,7 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Returns a random id of the last manual request. It is part of the state's hash, so a requested
-   * backup counts as safe only when another machine has that very backup.
+   * Returns the random id of the last backup request by a user, after replacing the id if {@code isNew}. The id is hashed into each backup's header, so that no older backup counts as equivalent to the requested one.
    */
   private byte[] lastRequest(boolean isNew) throws IOException {
     if (isNew) {
@@ -160,7 +159,7 @@ final class HeadOfficeBackupScheduler {
     dueSince = dueSince.or(() -> Optional.of(now));
     return !now.isBefore(dueSince.orElseThrow().plus(isOwner ? DELAY : STANDBY_DELAY))
         && !now.isBefore(pausedUntil)
-        // Make no backup before a restore is confirmed, because the existing ones may be better.
+        // Make no backup before a restore is confirmed, because existing backups may be newer.
         && view.read(Restore::of).map(Restore::confirmed).orElse(true)
         && attempts.isDue(state, now);
   }
@@ -213,8 +212,7 @@ final class HeadOfficeBackupScheduler {
   }
 
   /**
-   * Names the backup series by the journal's creation time. A restore continues the series, and a
-   * cluster that started empty begins a new one.
+   * Returns the name that groups this cluster's backups for retention, derived from the cluster's creation time. It survives a restore, but changes if the cluster starts with an empty journal.
    */
   private static String series(ClusterState state) {
     return "begun-"

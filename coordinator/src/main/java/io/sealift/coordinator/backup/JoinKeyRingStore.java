@@ -13,11 +13,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Key rings that wait for a joining machine. Each is encrypted under a key that only its join line
- * has. They are in no backup and do not last, so an old line in a shell's history opens nothing.
+ * Temporarily stores key rings until a joining machine fetches them. Each ring is encrypted under a key that appears only in that machine's {@code sealift join} command. The files expire and are not backed up, so an old command in a shell's history is harmless.
  */
 public record JoinKeyRingStore(Path directory) {
-  /** How long a key ring is kept: the token's hour, plus time to repeat an interrupted join. */
+  /** How long a key ring is kept: the join token's validity of one hour, plus time to repeat an interrupted join. */
   private static final Duration KEPT = Duration.ofHours(2);
 
   /**
@@ -33,7 +32,7 @@ public record JoinKeyRingStore(Path directory) {
     }
   }
 
-  /** Empty if the token has no key ring, or no longer has it. */
+  /** Returns the encrypted key ring stored for this join token, or empty if there is none or it has expired. */
   public Optional<String> find(JoinToken token) {
     try {
       return fileOf(token).read();

@@ -54,7 +54,7 @@ public final class JournalRestore {
     this.name = name;
     this.source = source;
     this.summary = read(mark::read, record -> {});
-    // Checked after the digest, because a damaged record would look like one of another version.
+    // Report unreadable records only after the file's checksum is verified. Otherwise damage would be mistaken for data from another Sealift release.
     Optional<String> unreadable = summary.unreadable();
     if (unreadable.isPresent()) {
       throw new IOException(
@@ -110,9 +110,7 @@ public final class JournalRestore {
       Consumer<ProducerRecord<String, byte @Nullable []>> journal)
       throws IOException {
     read((key, entity) -> {}, journal);
-    // Other coordinators refuse a generation below the one that they have seen, which is unknown
-    // here. The epoch second exceeds it, because the engine changes its owner less than once a
-    // second.
+    // Choose a generation above any that another coordinator may have seen, or that coordinator would refuse the journal. The current epoch second is high enough, because generations grow by less than one per second.
     long highest = Math.max(summary.generation().number(), seen.number());
     Generation generation = new Generation(Math.max(highest, now.getEpochSecond())).next();
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
@@ -129,8 +127,7 @@ public final class JournalRestore {
   }
 
   /**
-   * Passes on only the valid records, because a record of a deposed owner could look valid after a
-   * compaction.
+   * Reads the backup, and passes its valid records to both consumers. Drops records written by a fenced former owner of the engine, because they could look valid after Kafka's log compaction.
    */
   private JournalSummary read(
       BiConsumer<String, Optional<Entity>> entities,

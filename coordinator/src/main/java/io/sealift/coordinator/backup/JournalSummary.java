@@ -27,7 +27,7 @@ public final class JournalSummary {
   private final Map<String, String> unreadable = new TreeMap<>();
 
   /**
-   * The keys that had an unreadable record. Such a record stops a coordinator's replay, even if a
+   * The journal keys that had an unreadable record. Such a record stops a coordinator's replay, even if a
    * later record replaces it.
    */
   private final Set<String> fatal = new HashSet<>();
@@ -39,7 +39,7 @@ public final class JournalSummary {
 
   JournalSummary() {}
 
-  /** Takes each record in order, and passes it on if coordinators would accept it. */
+  /** Adds the next journal record to the summary, and passes it to {@code valid} unless coordinators would ignore it because of its generation. */
   void read(
       String key,
       byte @Nullable [] value,
@@ -101,8 +101,7 @@ public final class JournalSummary {
   }
 
   /**
-   * When the cluster state began. A restore keeps this time, and a start without a journal does
-   * not.
+   * Returns when the cluster was first started. A restore preserves this time; a start with an empty journal resets it.
    */
   public Optional<Instant> createdAt() {
     return Optional.ofNullable(createdAt);

@@ -38,17 +38,17 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** The journal in Kafka, as a backup and a restore see it. Thread-safe. */
+/** Reads, inspects and recreates the journal's Kafka topic, for backups and restores. Thread-safe. */
 public record JournalTopic(KafkaSettings settings) {
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
   private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
 
-  // Half of the journal's min.compaction.lag.ms.
+  // A read of the journal that ends within this time cannot miss records through log compaction. It is half of the topic's min.compaction.lag.ms.
   private static final long FRESH_NANOS = Duration.ofSeconds(30).toNanos();
 
-  // Kafka forgets a stopped coordinator after its session timeout.
+  // How long to wait for stopped coordinators to leave their consumer group, which takes one session timeout.
   private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
   /**
@@ -87,10 +87,10 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   /**
-   * Writes the state that was committed up to one moment, while the cluster works.
+   * Writes a consistent point-in-time copy of the journal to {@code output}, while the cluster keeps running.
    *
    * @param mark the newest generation that a coordinator has seen
-   * @param secrets those that are saved with the journal. They must open it
+   * @param secrets the keys that the backup includes; they must decrypt the journal's access key secrets
    * @return the number of records
    * @throws IOException also if the journal is empty or has lost records; the output is useless
    *     then
@@ -151,7 +151,7 @@ public record JournalTopic(KafkaSettings settings) {
    * Deletes the journal and creates an empty one. Also creates all missing topics and access rules,
    * as a new Kafka needs them. This needs the rights of a super user.
    *
-   * @param allowed the configured regions among them, which get access at once
+   * @param allowed those of {@code regions} that get their Kafka ACLs immediately
    */
   public void recreate(Collection<RegionId> regions, Collection<RegionId> allowed, short replicas)
       throws IOException, InterruptedException {
@@ -163,7 +163,7 @@ public record JournalTopic(KafkaSettings settings) {
       if (e.getCause() instanceof AuthorizationException refused) {
         throw failure("create", refused);
       }
-      // Brokers without an authorizer need no rules.
+      // Ignore a failure to create ACLs if the brokers have no authorizer.
       if (!(e.getCause() instanceof SecurityDisabledException)) {
         throw e;
       }
@@ -171,7 +171,7 @@ public record JournalTopic(KafkaSettings settings) {
   }
 
   IOException failure(String verb, KafkaException cause) {
-    // A fenced producer reveals a running coordinator, which a new Kafka could not list before.
+    // If Kafka has fenced the restore's producer, a coordinator is running. The earlier check can miss a coordinator that had not connected yet.
     if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
         .anyMatch(
             found ->

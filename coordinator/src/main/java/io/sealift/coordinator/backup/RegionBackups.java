@@ -18,8 +18,8 @@ import java.util.Optional;
  * @param ringId empty while the region has no key ring
  * @param stored the backups that the region's rings have signed, the newest first
  * @param report the last backup report of the region's current machine
- * @param isLocal whether that is the coordinator's machine
- * @param failure why the coordinator could not keep its last backup
+ * @param isLocal whether the region runs on the coordinator's machine
+ * @param failure why the coordinator could not store the region's last backup
  */
 record RegionBackups(
     RegionId id,
@@ -34,7 +34,7 @@ record RegionBackups(
     return ringId.map(KeyRingId::value).equals(Optional.of(backup.backup().label().series()));
   }
 
-  /** The last backup of the ring in use. */
+  /** Returns the newest backup of the key ring that the region currently uses. */
   Optional<StoredBackup> last() {
     return stored.stream().filter(this::uses).findFirst();
   }
@@ -43,7 +43,7 @@ record RegionBackups(
     return BackupRetention.lastOfEachSeries(stored);
   }
 
-  /** Reads the last backup of a ring that is still intact. */
+  /** Reads the newest undamaged backup of the key ring with this id. */
   Optional<byte[]> readIntact(String ring) {
     return stored.stream()
         .filter(one -> one.backup().label().series().equals(ring))
@@ -61,7 +61,7 @@ record RegionBackups(
         .isPresent();
   }
 
-  /** Whether the site encrypts to this key, and takes the head office's backups for it. */
+  /** Whether the site has pinned this recovery key, and so encrypts its own backups to it and accepts the head office's backups that use it. */
   boolean pins(PublicRecoveryKey key) {
     return report.flatMap(BackupsChecked::recoveryKey).equals(Optional.of(key.fingerprint()));
   }
@@ -74,7 +74,7 @@ record RegionBackups(
         .isPresent();
   }
 
-  /** The head office's backup at the site, if it has the same state as this one. */
+  /** Returns the head office backup that the site reports to have, if it covers the same cluster state as {@code backup}. */
   Optional<AgentMessage.HeldBackup> holding(StoredBackup backup) {
     return report
         .flatMap(BackupsChecked::held)

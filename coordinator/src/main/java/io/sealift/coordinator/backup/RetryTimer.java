@@ -13,7 +13,9 @@ final class RetryTimer {
   private int tries;
 
   /**
-   * Returns whether the attempt is due, and counts it if so. A different attempt is due at once.
+   * Returns whether the backoff has elapsed, and if so, starts the next one. 
+ * @param attempt identifies the action to retry; a new value resets the backoff 
+ * @param steady the current monotonic time
    */
   boolean isDue(Object attempt, Instant steady) {
     if (!last.equals(Optional.of(attempt))) {

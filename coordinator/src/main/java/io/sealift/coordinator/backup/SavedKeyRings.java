@@ -19,23 +19,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The key rings in the head office's backup. Each region has a part. Its files are the last backup
- * of each ring: {@code current}, and those that were given up under their ids.
+ * Packs the regions' key ring backups into the head office's backup, and unpacks them in a restore. Each region gets a section with the newest backup of each of its rings. The active ring's file is named {@code current}; files of abandoned rings are named by the ring's id.
  */
 public final class SavedKeyRings {
   /** The name of a region's backup part is this prefix plus the region. */
   public static final String PREFIX = "key-ring-";
 
-  /** The backup of the ring that the region uses. */
+  /** The name of the file that holds the backup of a region's active key ring. */
   public static final String CURRENT = "current";
 
-  /** The id of the cluster, as the region's store has it. */
+  /** The name of the file that holds the cluster's id, as recorded in the regions' stores. */
   public static final String CLUSTER = "cluster";
 
   /**
-   * The total size limit for the key rings of other machines. The smallest come first, so a hostile
-   * site can neither displace the others nor make the backup too large to send. A site sends a
-   * missing one again.
+   * The total size limit for remote sites' key rings inside the head office's backup. The smallest rings are included first, so a hostile site can neither displace other rings nor make the backup too large to send. After a restore, sites resend the omitted rings.
    */
   private static final int MAX_BYTES = 256 << 10;
 
@@ -51,7 +48,7 @@ public final class SavedKeyRings {
       cluster.ifPresent(id -> files.put(CLUSTER, id.value().getBytes(StandardCharsets.UTF_8)));
       for (StoredBackup last :
           region.isLocal() || left >= 0 ? region.lastOfEachRing() : List.<StoredBackup>of()) {
-        // Skip a damaged file. The next round reports it as a problem of its region alone.
+        // Skip a damaged key ring backup rather than fail the head office's backup. The next backup check reports it for its region.
         String ring = last.backup().label().series();
         region
             .readIntact(ring)
@@ -66,7 +63,7 @@ public final class SavedKeyRings {
     return region.lastOfEachRing().stream().mapToLong(last -> last.backup().size()).sum();
   }
 
-  /** Gives a restored coordinator the backups of the rings that it lacks. */
+  /** Extracts the key ring backups from a head office backup into the coordinator's data directory, except for rings that already have a backup there. */
   public static void restore(BackupParts saved, CoordinatorFiles files, Instant now)
       throws IOException {
     for (Map.Entry<String, BackupContents> part : saved.parts().entrySet()) {

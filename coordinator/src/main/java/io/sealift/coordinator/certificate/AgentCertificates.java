@@ -41,15 +41,14 @@ final class AgentCertificates {
   }
 
   /**
-   * For each region, the certificate that expires first. It stays while the whole region is silent.
+   * Returns each region's agent certificate that expires first, including those of offline regions.
    */
   synchronized List<PresentedCertificate> earliest() {
     return List.copyOf(earliest.values());
   }
 
   /**
-   * Like {@link #earliest}, but only among the certificates that were presented since the last
-   * call.
+   * Removes and returns the candidates for renewal: for each region, the first certificate to expire among those presented since the last call.
    */
   synchronized List<PresentedCertificate> takeWaiting() {
     List<PresentedCertificate> taken = List.copyOf(waiting.values());

@@ -42,8 +42,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Knows when the certificates of brokers, agents and this coordinator expire. With the authority,
- * it renews them. Every coordinator does this: a second renewal does no harm. Thread-safe; has a
+ * Knows when the certificates of brokers, agents and this coordinator expire. Renews them if this coordinator has the authority's key. Every coordinator does this: a second renewal does no harm. Thread-safe; has a
  * thread.
  */
 public final class ClusterCertificates implements AutoCloseable {
@@ -52,7 +51,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private static final int CHECKS_PER_LIFETIME = 30;
   private static final int RENEWAL_BYTES = 1 << 10;
 
-  /** Practically unlimited, because a producer cannot renew. Its access key limits its access. */
+  /** The lifetime of a Kafka producer's certificate. It is practically unlimited, because producers cannot renew certificates. Their access ends with their access key instead. */
   private static final Duration PRODUCER_LIFETIME = Duration.ofDays(36_500);
 
   /** Sends a message to all agents. */
@@ -130,8 +129,7 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Watches the certificates of the brokers, and this coordinator's own for Kafka. With the
-   * authority, renews them first.
+   * Starts to monitor the expiry of the brokers' certificates and of this coordinator's Kafka client certificate. First renews them if this coordinator has the authority's key.
    *
    * @throws IOException if the coordinator's certificate has expired, or the authority cannot be
    *     read
@@ -151,7 +149,7 @@ public final class ClusterCertificates implements AutoCloseable {
     apiFiles = problem;
   }
 
-  /** Why the API cannot show the certificate that its files contain now. */
+  /** Returns why the API's configured TLS certificate files are unusable, or empty if they work. */
   public Optional<String> apiProblem() {
     return apiFiles.get();
   }
@@ -162,8 +160,7 @@ public final class ClusterCertificates implements AutoCloseable {
   }
 
   /**
-   * Renews the certificates in the authority's directory, now and from now on. Kafka does not start
-   * while they are expired, by a right or by a wrong clock.
+   * Renews the certificates in the authority's directory that are due, now and then periodically. This must not wait for Kafka, which cannot start with an expired certificate.
    */
   private void startRenewals() throws IOException {
     if (authority.isPresent()) {
@@ -176,14 +173,14 @@ public final class ClusterCertificates implements AutoCloseable {
     }
   }
 
-  /** Starts the renewals for agents, and the warnings in the log. */
+  /** Starts the background tasks that renew the agents' certificates and log expiry warnings. */
   public void start(Sender sender) {
     authority.ifPresent(
         own -> timer.repeat(SHORTEST_CHECK, SHORTEST_CHECK, () -> renewAgents(own, sender)));
     timer.repeat(LONGEST_CHECK.dividedBy(2), LONGEST_CHECK, this::warn);
   }
 
-  /** Takes every message of an agent, and ignores all but certificates. */
+  /** Records the certificate that an agent reports, for expiry warnings and renewal. Ignores other messages. */
   public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.CertificateHeld held) {
       AgentName agent = new AgentName(held.region(), held.agentId());
@@ -201,7 +198,7 @@ public final class ClusterCertificates implements AutoCloseable {
     }
   }
 
-  /** Whether the certificate has the name of the region that shows it, and the region exists. */
+  /** Whether the reporting agent's region exists, and the certificate's common name is that region's current Kafka user. */
   private boolean isOwn(AgentCertificates.PresentedCertificate held) {
     return view.read(state -> Region.active(state, held.agent().region()))
         .filter(
@@ -252,7 +249,7 @@ public final class ClusterCertificates implements AutoCloseable {
     return watched().stream().map(WatchedCertificate::json).toList();
   }
 
-  /** Like {@link #list}, with the kind of each holder. */
+  /** Returns the certificates in use, the earliest expiry first, each with the kind of process that presents it. */
   public List<WatchedCertificate> watched() {
     List<WatchedCertificate> all = new ArrayList<>();
     ownCertificates.forEach(
@@ -287,7 +284,7 @@ public final class ClusterCertificates implements AutoCloseable {
     Duration warning =
         renewer
             .map(own -> own.lifetime().dividedBy(3))
-            // Warn only in the last quarter, because Certbot renews when a third is left.
+            // For an externally renewed certificate, warn only in the last quarter of its lifetime, because Certbot renews it when a third is left.
             .or(
                 () ->
                     Optional.of(

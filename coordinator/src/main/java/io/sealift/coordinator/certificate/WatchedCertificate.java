@@ -4,7 +4,7 @@ import io.sealift.protocol.api.CertificateJson;
 
 /** A certificate that is in use, and the kind of process or port that presents it. */
 public record WatchedCertificate(Holder holder, CertificateJson json) {
-  /** The kinds of holder. */
+  /** The kinds of process or port that present a certificate. */
   public enum Holder {
     API("the API"),
     BROKER("Kafka"),
@@ -17,7 +17,7 @@ public record WatchedCertificate(Holder holder, CertificateJson json) {
       this.words = words;
     }
 
-    /** The holder's name in a message. */
+    /** Returns how messages to users name this certificate holder, such as "the API". */
     public String words() {
       return words;
     }

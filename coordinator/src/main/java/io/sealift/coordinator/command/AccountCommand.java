@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A change of accounts, access keys, resource groups or webhooks. Its secrets are sealed. */
+/**
+ * A command that changes accounts, access keys, resource groups or webhooks. The secrets in these
+ * commands are encrypted.
+ */
 public sealed interface AccountCommand extends Command {
   /** Creates an account with its first key. Only for administrators. Outcome: the account's id. */
   record CreateAccount(String accountId, AccountRole role, NewKey key) implements AccountCommand {}
@@ -24,7 +27,10 @@ public sealed interface AccountCommand extends Command {
       Optional<Boolean> kafka)
       implements AccountCommand {}
 
-  /** Records when access keys were last used, by their ids. A coordinator sends it by itself. */
+  /**
+   * Records when access keys were last used; the map's keys are access key ids. Coordinators send
+   * this command automatically, without a user's request.
+   */
   record RecordKeyUses(Map<String, Instant> lastUses) implements AccountCommand {}
 
   /**
@@ -64,7 +70,10 @@ public sealed interface AccountCommand extends Command {
     }
   }
 
-  /** A new key. The coordinators' shared key seals its secret. */
+  /**
+   * The id and secret of a new access key. The secret is encrypted with the key that all
+   * coordinators share.
+   */
   record NewKey(String id, String sealedSecret) {}
 
   /** The possible changes of a key. */

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A change of images, snapshots, tags or aliases. Ids are not validated yet. */
+/**
+ * A command that changes images, snapshots, tags or key aliases. Its ids are raw user input, which
+ * the engine validates.
+ */
 public sealed interface CatalogCommand extends Command {
   /** Creates an image from snapshots. Outcome: the image's id. */
   record CreateImage(CreateImageRequest request) implements CatalogCommand {}
@@ -32,7 +35,10 @@ public sealed interface CatalogCommand extends Command {
     }
   }
 
-  /** Holds an image for a linked disk. A repetition changes nothing. Outcome: the hold's id. */
+  /**
+   * Adds a hold, which protects an image from deletion while a linked disk reads it. The command is
+   * idempotent. Outcome: the hold's id.
+   */
   record AddHold(ImageId imageId, UUID diskId, String host, String path, String accessKeyId)
       implements CatalogCommand {}
 

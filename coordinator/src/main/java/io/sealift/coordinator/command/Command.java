@@ -74,8 +74,8 @@ public sealed interface Command
    * Creates an image from uploaded disks, unless it exists. Outcome: an {@code ImportAnswer}, and
    * the job's id if there is one.
    *
-   * @param noRoom the refusal to use if the import needs space; set while the cluster is low on
-   *     space. Only the engine knows whether the import adds data
+   * @param noRoom set while the cluster is low on space: the refusal that the engine returns if it
+   *     finds that the import would add data
    */
   record SubmitImport(ImportRequest request, Optional<String> accessKeyId, Optional<Refusal> noRoom)
       implements Command {
@@ -169,8 +169,8 @@ public sealed interface Command
   }
 
   /**
-   * Gives up a region's missing key ring, or the keys that its outdated ring lacks. Only for
-   * administrators. Outcome: the operation's id.
+   * Accepts that a region's missing key ring, or the keys that its outdated ring lacks, are
+   * permanently lost. Only for administrators. Outcome: the operation's id.
    */
   record AcceptKeyRing(String region, Effect effect) implements Command {}
 

@@ -11,14 +11,18 @@ public enum CopyOption {
   /** A copy has no name or description unless the request gives them. */
   NO_INHERITED_TEXTS,
   /**
-   * Each request makes a new image, and names its source by id. If the request gives no name, the
-   * copy does not become a version of its source's name.
+   * Each request creates a new image, even if the region already has that version, and must
+   * identify its source by image id. If the request gives no name, the copy does not become a
+   * version of the source's name.
    */
   ALWAYS_NEW_IMAGE,
-  /** A target without a key gets the default key, also if the source has another one. */
+  /**
+   * If the request chooses no encryption key, the copy uses the target region's default key, even
+   * if the source uses a service or customer key.
+   */
   DEFAULT_KEY;
 
-  /** The documented rules of {@code CopyImage}. */
+  /** The options that give the documented behaviour of the ECS API's {@code CopyImage} action. */
   public static final Set<CopyOption> ECS =
       Set.of(LIMITED_SIZE, UNIQUE_NAMES, NO_INHERITED_TEXTS, ALWAYS_NEW_IMAGE);
 }

@@ -14,7 +14,8 @@ public sealed interface JoinTokenCommand extends Command {
       implements JoinTokenCommand {}
 
   /**
-   * Binds a token to the first key that uses it.
+   * Marks a join token as used by the joining machine's public key, so that no other machine can
+   * use the token.
    *
    * @param holder the SHA-256 of the public key
    */
@@ -22,7 +23,8 @@ public sealed interface JoinTokenCommand extends Command {
       implements JoinTokenCommand {}
 
   /**
-   * The access key for a machine that joins. The token decides its account and its scope.
+   * The new access key that a joining machine requests. The join token determines the key's account
+   * and scope.
    *
    * @param earlierKeyId the access key that the machine got when it joined before
    */

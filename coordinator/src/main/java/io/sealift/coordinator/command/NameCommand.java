@@ -41,8 +41,9 @@ public sealed interface NameCommand extends Command {
       implements NameCommand {}
 
   /**
-   * Shares all versions of a name, one version, or the image with an id. Removing an account also
-   * ends its narrower shares. Outcome: the shared thing, as {@code web}, {@code web:7} or an id.
+   * Adds or removes shares of a whole name, of one version, or of one image. Removing an account
+   * from a name or version also ends its shares of the versions and images within it. Outcome: the
+   * name, version or image id.
    */
   record ChangeShares(String image, List<String> add, List<String> remove) implements NameCommand {
     public ChangeShares {
@@ -51,7 +52,10 @@ public sealed interface NameCommand extends Command {
     }
   }
 
-  /** Ends shares that the caller has received. Outcome: as for {@link ChangeShares}. */
+  /**
+   * Ends shares that other accounts have given to the caller. Outcome: the name, version or image
+   * id that was shared.
+   */
   record DropShare(String image) implements NameCommand {}
 
   /** Records the result of one run of {@code sealift image follow} on a host. */

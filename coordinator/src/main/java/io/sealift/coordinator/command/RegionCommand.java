@@ -9,9 +9,9 @@ import java.util.Optional;
 /** The commands about regions. Only for administrators. Outcome: the regions. */
 public sealed interface RegionCommand extends Command {
   /**
-   * Adds a region, unless it exists. Its topics must exist.
+   * Adds a region, unless it exists. The region's Kafka topics must already exist.
    *
-   * @param generation the lowest generation that the region may get
+   * @param generation the minimum for the counter that identifies the region's valid certificates
    */
   record AddRegion(RegionId region, int generation) implements RegionCommand {}
 
@@ -23,12 +23,13 @@ public sealed interface RegionCommand extends Command {
   record RemoveRegion(String region, boolean force) implements RegionCommand {}
 
   /**
-   * Gives up a region's certificates, store and key ring. Outcome: the id of the operation that
-   * lists the lost data.
+   * Prepares a region for a replacement machine: invalidates the old machine's certificates, and
+   * treats its store and key ring as lost. Outcome: the id of the operation that lists the lost
+   * data.
    *
-   * @param generation the lowest generation that the region may get
+   * @param generation the minimum for the counter that identifies the region's valid certificates
    * @param force true to continue even if the only copy of an image is in the region
-   * @param keyRingId the region keeps this ring, because a backup brings it back
+   * @param keyRingId set if this key ring is not lost, because it will be restored from a backup
    */
   record ReplaceMachine(
       RegionId region, int generation, boolean force, Optional<KeyRingId> keyRingId)

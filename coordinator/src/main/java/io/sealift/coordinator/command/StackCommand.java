@@ -4,13 +4,20 @@ import io.sealift.protocol.message.CopyRequest;
 import java.util.Map;
 import java.util.Optional;
 
-/** A change of stacks. A stack copies one image to several regions. */
+/**
+ * A command that creates, changes or deletes a stack. A stack is how the ROS (Resource
+ * Orchestration Service) API represents a copy of one image to several regions.
+ */
 public sealed interface StackCommand extends Command {
-  /** Copies an image to the destinations. Outcome: the stack's id. */
+  /**
+   * Creates a stack (a multi-region copy of the ROS API), and starts its copies. Outcome: the
+   * stack's id.
+   */
   record CreateStack(StackRequest request) implements StackCommand {}
 
   /**
-   * Changes the timeout and the rollback of a stack. Outcome: the stack's id.
+   * Changes the timeout and the rollback setting of a stack (a multi-region copy of the ROS API).
+   * Outcome: the stack's id.
    *
    * @param parameters the template's parameters that the request names; they cannot change
    * @param template replaces the body of its template
@@ -28,10 +35,13 @@ public sealed interface StackCommand extends Command {
     }
   }
 
-  /** Deletes a stack and cancels its running copies. Outcome: the stack's id. */
+  /**
+   * Deletes a stack (a multi-region copy of the ROS API), and cancels its running copies. Outcome:
+   * the stack's id.
+   */
   record DeleteStack(String region, String stackId, KeptImages images) implements StackCommand {}
 
-  /** Which finished images are kept when a stack is deleted. */
+  /** Whether the finished images of a multi-region copy are kept when its ROS stack is deleted. */
   enum KeptImages {
     ALL,
     NONE
@@ -44,7 +54,7 @@ public sealed interface StackCommand extends Command {
   }
 
   /**
-   * The parameters of a new stack.
+   * The parameters of a new stack, which is a multi-region copy of the ROS API.
    *
    * @param copy the copies that the stack consists of
    * @param tags tags of the stack itself, not of its images

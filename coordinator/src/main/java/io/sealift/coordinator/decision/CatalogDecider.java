@@ -140,7 +140,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * A new name or ECS family moves the image to another version. Deprecation withdraws its version.
+   * Changes an image's attributes, and returns its id. If its name or its image family (an attribute in the ECS API) changes, the image moves to another version. Deprecating the image withdraws its version.
    */
   private String modifyImage(AccountId account, CatalogCommand.ImageChange change) {
     Optional<Image> before = state().image(change.imageId());

@@ -65,15 +65,14 @@ import java.util.Optional;
 record CommandDecider(DecisionContext context) implements Decider {
   void decide(CommandMessage message) {
     if (state().find(CommandOutcome.key(message.commandId())).isPresent()) {
-      return; // Read again after a crash, before the consumer's offset was committed.
+      return; // Already decided. Kafka can deliver a command again after a crash.
     }
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
     Optional<ImportAnswer> importAnswer = Optional.empty();
     Changes.Savepoint before = changes().savepoint();
     try {
-      // Checks the key again: a command of a stolen key may have been in flight when a journal
-      // loss suspended the key. It could confirm the restore, or create an unsuspended key.
+      // Refuse the command if its access key was suspended after the API accepted it. Otherwise a stolen key could still confirm the restore, or create a new, working key.
       if (message
           .accessKeyId()
           .map(SuspendedRight.AccessKey::key)
@@ -248,8 +247,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (!named.equals(target.snapshots())) {
       throw RefusedException.invalid("disks", "must name the import's snapshots in order");
     }
-    // A repeated request is checked too: another client may have completed the import with more
-    // data.
+    // Check that the request lists exactly the uploaded segments. Do so for a repeated request too: another client may have completed the import with more data.
     for (UploadedDisk disk : complete.disks()) {
       Collection<Integer> sealed =
           state()

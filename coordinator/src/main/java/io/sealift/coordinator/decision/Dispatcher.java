@@ -30,15 +30,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Hands out work: starts waiting targets, keeps a small window of segment tasks in each region, and
- * has garbage deleted.
+ * Dispatches work to agents: starts waiting targets, keeps a limited number of segment tasks in flight in each region, and publishes the tasks that delete discarded snapshots.
  */
 final class Dispatcher implements Decider {
   private static final int SNAPSHOTS_PER_DELETION = 100;
 
   /**
-   * The maximum number of segment tasks that one turn of the engine publishes, so that the next
-   * reports do not wait long.
+   * The maximum number of segment tasks published in one iteration of the engine's loop. The limit keeps the engine responsive to agents' reports.
    */
   private static final int SEGMENTS_AT_ONCE = 300;
 
@@ -63,7 +61,7 @@ final class Dispatcher implements Decider {
     for (TargetId id : state().queue().next(policy().runningPerAccountAndRegion())) {
       if (!Restore.awaitsComparison(state(), id.region())) {
         dispatches.add(admission(TargetCopy.KIND + id));
-        // Visits its region in this turn, because a resumed target can start segments at once.
+        // Dispatch work in the target's region right away, because a resumed target can start segments at once.
         regions.add(id.region());
       }
     }
@@ -86,8 +84,7 @@ final class Dispatcher implements Decider {
   }
 
   /**
-   * Applies the current window of the region's bandwidth calendar. A region with agents is visited
-   * every two seconds, so a new window takes effect within that time.
+   * Journals the rate limit that the region's bandwidth calendar sets for the current time. This runs every two seconds for a region with agents.
    */
   private void followCalendar(RegionId region) {
     int dispatched = state().work().dispatchedSegments(region);
@@ -114,7 +111,7 @@ final class Dispatcher implements Decider {
                 .ifPresent(target -> lifecycle().fail(target, FailureCode.INTERNAL, reason)));
   }
 
-  /** Checks the rights again, because the target may have waited for a long time. */
+  /** Starts a waiting target, or fails it if its account has lost a required permission during the wait. */
   private void admit(TargetCopy target) {
     rights()
         .missingRight(target)
@@ -123,7 +120,7 @@ final class Dispatcher implements Decider {
             () -> lifecycle().admit(target));
   }
 
-  /** Returns the target, unless another decision of this batch has ended it. */
+  /** Returns the target with this journal key if it still waits to start. An earlier decision of this batch may have ended it. */
   private Optional<TargetCopy> waiting(String key) {
     return state()
         .find(TargetCopy.class, key)
@@ -131,14 +128,11 @@ final class Dispatcher implements Decider {
   }
 
   /**
-   * Publishes segment tasks until the region's window is full. Targets with a rate limit use at
-   * most half of the slots together. They are slow, and would otherwise block the other targets.
-   * Agents also run some of their tasks without a slot, so that slow targets do not wait for each
-   * other.
+   * Publishes segment tasks until the region has its maximum number of tasks in flight. Rate-limited targets together get at most half of the slots, because they are slow and would block other targets. Each agent also runs a few rate-limited tasks in addition to its slots.
    */
   private void fillWindow(RegionId region) {
     if (room == 0) {
-      // In the next turn, this region comes before the ones that got segments now.
+      // This iteration may publish no more tasks. Queue the region, so that the next iteration serves it before the regions that have just got tasks.
       visits.add(region);
     }
     int slots = roster().slots(region, engineTime());
@@ -158,7 +152,9 @@ final class Dispatcher implements Decider {
     }
   }
 
-  /** Returns how many published segments need a slot. */
+  /** Returns how many of the region's published segment tasks occupy a slot.
+ *
+ * @param besideSlots how many rate-limited tasks the agents can run without a slot */
   private int inWindow(RegionId region, int besideSlots) {
     return state().work().dispatchedSegments(region)
         - Math.min(besideSlots, state().segmentQueue().limitedTasks(region));
@@ -170,7 +166,7 @@ final class Dispatcher implements Decider {
       return;
     }
     List<SnapshotId> some = waiting.stream().limit(SNAPSHOTS_PER_DELETION).toList();
-    // A deletion has no job. Its id is derived from its first snapshot.
+    // Every task needs a job id, but a deletion has no job, so derive an id from its first snapshot.
     CopyJobId id =
         new CopyJobId(CopyJobId.PREFIX + some.get(0).value().substring(SnapshotId.PREFIX.length()));
     lifecycle().startTask(new TargetId(id, region), new CopyTask.Delete(some));

@@ -54,9 +54,7 @@ import java.util.stream.Stream;
 
 /**
  * Makes all decisions of the engine. It takes an input and the time, and adds the resulting changes
- * to {@link Changes}. Ids come from the given source. The data that it keeps outside the state,
- * such as the last reports of agents, affects only when tasks are published and the last progress
- * of a target, never an outcome. Confined to the engine's thread.
+ * to {@link Changes}. It also keeps some data in memory only, such as the last reports of agents. That data affects only the timing of tasks and a target's reported progress, never a result. Confined to the engine's thread.
  */
 public final class JobDecider {
   private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
@@ -97,8 +95,9 @@ public final class JobDecider {
   }
 
   /**
-   * Starts the term of a new owner of the engine, and must be that owner's first decision. See
-   * {@link JournalLossDetector#startTerm}.
+   * Starts a new term, which is the period in which one coordinator owns the engine, and checks whether the journal has lost records. Must be the new owner's first decision.
+ *
+ * @param marked the newest journal position that this coordinator has ever seen
    */
   public void startTerm(
       Changes changes, JournalPosition marked, String coordinatorId, Instant now) {
@@ -120,7 +119,7 @@ public final class JobDecider {
     Changes.Savepoint before = changes.savepoint();
     new CommandDecider(context(changes, now)).decide(message);
     if (message.command() instanceof RegionCommand) {
-      // Rules may cover other regions now.
+      // Check all replication rules again, because the set of regions may have changed.
       names.reset();
     }
     new JobEvents(ids, now).keyRings(changes, before);
@@ -197,8 +196,7 @@ public final class JobDecider {
       liveness.advanced(attempt.head().taskId(), attempt.bytesDone());
       liveness.uploaded(
           new TargetId(attempt.head().jobId(), attempt.head().region()), changes.time());
-      // The attempt makes progress and may run for hours. So users must no longer see why an
-      // earlier one hung.
+      // Once the current attempt makes progress, clear the stall recorded for an earlier attempt. Otherwise users could see that outdated problem for hours.
       changes
           .state()
           .task(attempt.head().taskId())
@@ -239,7 +237,7 @@ public final class JobDecider {
   }
 
   /**
-   * Decides on the store that a starting agent offers. The agent waits for the answer before it
+   * Decides whether a starting agent may use its store as the region's store. The agent waits for the answer before it
    * registers.
    */
   public void storeOffered(Changes changes, AgentMessage.StoreOffered offer, Instant now) {
@@ -275,7 +273,7 @@ public final class JobDecider {
   }
 
   /**
-   * Resets the data that is kept outside the state. Must be called after a whole batch of decisions
+   * Resets the in-memory caches and queues that are derived from the cluster state. Must be called after a whole batch of decisions
    * was undone.
    */
   public void batchUndone() {
@@ -291,7 +289,7 @@ public final class JobDecider {
   /**
    * Returns the decisions that are due now, to be made one by one in this order.
    *
-   * @param isSkipped whether the decision with this subject is left out
+   * @param isSkipped tests a {@link Decision#subject}; matching decisions are omitted
    */
   public List<Decision> due(Changes changes, Instant now, Predicate<String> isSkipped) {
     TimeoutDecider clock = new TimeoutDecider(context(changes, now));

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Sends new directives when the number of agents in a region changes, because a rate limit is
- * divided evenly between them. One pass over a region's jobs may take several turns. Confined to
+ * divided evenly between them. One pass over a region's jobs may take several iterations of the engine's loop. Confined to
  * the engine's thread.
  */
 final class RateLimitRebalancer {
@@ -34,7 +34,7 @@ final class RateLimitRebalancer {
   private final AgentRoster roster;
   private final DueRegionQueue visits;
 
-  /** How many more jobs may get new directives in this turn of the engine. */
+  /** How many more jobs may get new directives in this iteration of the engine's loop. */
   private int room;
 
   RateLimitRebalancer(AgentRoster roster, DueRegionQueue visits) {
@@ -42,7 +42,7 @@ final class RateLimitRebalancer {
     this.visits = visits;
   }
 
-  /** Returns one decision for each region, so that a failed one does not delay the others. */
+  /** Returns the decisions that redistribute the rate limits in these regions. Each region has a separate decision, so that a failure does not delay other regions. */
   List<Decision> decisions(Changes changes, List<RegionId> regions) {
     room = AT_ONCE;
     return regions.stream()
@@ -53,7 +53,7 @@ final class RateLimitRebalancer {
   }
 
   /**
-   * Sends new directives for the region's next jobs. A region with further jobs is visited again.
+   * Sends updated rate limits for the region's next rate-limited jobs, and queues the region again if more jobs remain.
    */
   private void visit(Changes changes, RegionId region) {
     if (room > 0 && isBehind(changes, region)) {
@@ -70,10 +70,10 @@ final class RateLimitRebalancer {
         || pass.moves() != roster.membershipChanges(region, changes.time());
   }
 
-  /** Continues the region's pass, or begins another one. Returns the number of directed jobs. */
+  /** Sends updated directives for up to {@code most} of the region's rate-limited jobs, continuing after the last job handled. Returns the number of jobs. */
   private int direct(Changes changes, RegionId region, int most) {
     Pass pass = passes.getOrDefault(region, NONE);
-    // A pass is never cut short. Otherwise frequent changes would keep it from the last jobs.
+    // Finish the current pass over the jobs even if agents have joined or left since it began. Restarting at every change could starve the last jobs.
     long moves =
         pass.last().isPresent() ? pass.moves() : roster.membershipChanges(region, changes.time());
     NavigableSet<CopyJobId> all = changes.state().segmentQueue().limitedJobs(region);
@@ -84,7 +84,7 @@ final class RateLimitRebalancer {
     return next.size();
   }
 
-  /** Starts again in each region, because directives were not sent. */
+  /** Restarts the rebalancing in every region. Called after a batch was rolled back, because its directives were never sent. */
   void forget() {
     passes.keySet().forEach(visits::add);
     passes.clear();

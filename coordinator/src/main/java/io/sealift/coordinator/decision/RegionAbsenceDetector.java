@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the engine's thread.
  */
 final class RegionAbsenceDetector {
-  /** A new owner of the engine has heard every running agent after this time. */
+  /** How long a new owner of the engine waits for registrations before it treats regions that it has never heard from as absent. */
   private static final Duration WARM_UP = Duration.ofMinutes(3);
 
   private final Map<RegionId, Instant> lastHeard = new HashMap<>();
@@ -57,8 +57,7 @@ final class RegionAbsenceDetector {
             new RegionAbsence(
                 region, last.orElse(time), contact, 0, Optional.ofNullable(programs.get(region))));
       } else {
-        // An absent region is dropped only at the next check, because the batch with its record may
-        // still be undone.
+        // Stop watching the region only now, one check after its absence was recorded, because the batch with that record could have been rolled back.
         watched.remove(region);
         lastHeard.remove(region);
         programs.remove(region);

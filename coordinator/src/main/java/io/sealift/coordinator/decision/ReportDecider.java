@@ -150,8 +150,7 @@ record ReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns why the bytes exceed the quota. A repair is exempt, because it adds no data. So is a
-   * region that is not yet compared after a restore, because its usage is unknown.
+   * Returns an error message if storing {@code bytes} more would exceed the account's quota. Repairs are exempt, because they add no data. Regions that await their comparison after a restore are exempt, because their usage is unknown.
    */
   private Optional<String> excess(TargetCopy target, long bytes) {
     Optional<String> excess = QuotaRules.excess(state(), target.account(), target.region(), bytes);
@@ -163,7 +162,7 @@ record ReportDecider(DecisionContext context) implements Decider {
     return excess;
   }
 
-  /** After a blocked task has succeeded, all blocked tasks of the target may run again. */
+  /** If this successful task had been blocked by an outage, retries the target's other blocked tasks at once. */
   private void endOutage(CopyTask task) {
     if (task.isBlocked()) {
       state()
@@ -190,7 +189,7 @@ record ReportDecider(DecisionContext context) implements Decider {
     Optional<TargetCopy> target = target(report);
     List<SnapshotId> named =
         report.snapshots().stream().map(CommittedSnapshot::snapshotId).toList();
-    // After a restore, a late report can describe a manifest of the lost journal.
+    // Accept only a report of a current commit task. After a restore, a late report may belong to a task from before the restore.
     boolean counts =
         task(report).isPresent()
             && target.isPresent()
@@ -210,8 +209,7 @@ record ReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * During a rebuild, the garbage records stay, because the agent's list may still name these
-   * snapshots. The deletion is repeated afterwards.
+   * Removes the pending deletions that an agent has carried out. During a rebuild they are kept and repeated later, because the agent's listing of the store may still contain the deleted snapshots.
    */
   private void deleted(ReportMessage.SnapshotsDeleted report) {
     if (state().work().isRebuilding(report.head().region())) {
@@ -243,8 +241,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       return;
     }
     int known = state().garbage().count(inventory.region());
-    // The limit is needed because an agent could report snapshots that do not exist. The next
-    // inventory names the remaining ones again.
+    // Limit the number of pending deletions, because an agent could report snapshots that do not exist. Snapshots over the limit appear again in the agent's next inventory.
     int room = ReportMessage.StoreInventory.MAX_SNAPSHOTS - known;
     for (SnapshotId id : inventory.uncommitted()) {
       Optional<Snapshot> snapshot = state().snapshot(id);
@@ -273,8 +270,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       return;
     }
     if (code == FailureCode.PAUSED || code == FailureCode.CANCELLED) {
-      // Paused and cancelled targets have no tasks. The agent has followed an old directive, which
-      // a resume or retry has replaced.
+      // The task still exists, so its target is not paused or cancelled, and the agent has followed an outdated directive. Retry the task, and send the current directives.
       changes().put(task.parked(engineTime().plus(Backoff.TASK.after(1))));
       changes().sendDirectives(task.jobId());
       return;
@@ -301,7 +297,7 @@ record ReportDecider(DecisionContext context) implements Decider {
       return;
     }
     if (task.work() instanceof CopyTask.Check check) {
-      // One file that hangs must not keep the region's other snapshots from being checked.
+      // Retry a stalled check only a limited number of times, so that one hanging file does not block the checks of the region's other snapshots.
       if (again || (code.isOutage() && code != FailureCode.STALLED)) {
         waits().tryLater(failed);
       } else {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Decides one signed record from Kafka. Exactly one event answers it, and has the record's offset.
+ * Decides one signed copy or cancel request that a client has written to Kafka. The response is exactly one event, which carries the request's Kafka offset.
  *
  * @param sender the account that has signed the record
  */
@@ -67,7 +67,7 @@ record RequestDecider(DecisionContext context, AccountId sender, RefusedRequest.
     }
   }
 
-  /** As in REST, an administrator may cancel the jobs of all accounts. */
+  /** Cancels the requested job, and emits the response event. As in the REST API, an administrator may cancel the jobs of all accounts. */
   private CopyJob cancelJob(CancelRequest request) {
     boolean oversees =
         state().account(sender).filter(own -> own.role() == AccountRole.ADMINISTRATOR).isPresent();

@@ -6,8 +6,7 @@ import io.sealift.protocol.api.Refusal;
 /** The result of a request from Kafka. */
 public sealed interface RequestVerdict {
   /**
-   * The request was accepted. The job is a new one, the one that an earlier request with its token
-   * created, or the one that it has cancelled.
+   * The request was accepted. For a copy request, {@code job} is the new job, or the existing job with the same request token. For a cancel request, it is the cancelled job.
    */
   record Accepted(CopyJob job) implements RequestVerdict {}
 

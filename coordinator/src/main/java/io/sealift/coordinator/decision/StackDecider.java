@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Checks commands about stacks against the rules of the ROS interface and carries them out. */
+/** Validates and executes the commands that create, update and delete a {@link Stack}: a group of image copies, managed through the API of Alibaba Cloud's Resource Orchestration Service (ROS). */
 record StackDecider(DecisionContext context) implements Decider {
   String decide(AccountId account, StackCommand command) {
     if (command instanceof StackCommand.CreateStack create) {
@@ -129,8 +129,7 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the finished images of the stack. Throws if one of them must not be deleted, before any
-   * image is deleted.
+   * Returns the images of the targets that have ended, so that the caller can delete them. Refuses the whole command if any of these images must not be deleted.
    */
   private List<ImageId> finished(AccountId account, List<TargetCopy> targets) {
     List<ImageId> found = new ArrayList<>();
@@ -153,8 +152,8 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns one decision for each stack that needs one, up to {@link EnginePolicy#STACKS_AT_ONCE}.
-   * It cancels copies that exceed the timeout, rolls back after a failed copy, and removes the
+   * Returns one decision for each {@link Stack} (a group of image copies) with work that is due, up to {@link EnginePolicy#STACKS_AT_ONCE}.
+   * The decision cancels copies that exceed the timeout, rolls back after a failed copy, and removes the
    * stack some time after it was deleted.
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
@@ -168,8 +167,7 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * A stack does not time out until its regions are compared after a restore, because its copies
-   * may have succeeded long ago.
+   * Whether a target region of the {@link Stack} still awaits its comparison after a restore. The stack must not time out meanwhile, because its copies may have succeeded after the backup.
    */
   private boolean isHeld(Stack stack) {
     return state().job(stack.jobId()).stream()
@@ -191,7 +189,7 @@ record StackDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Cancels the open copies and deletes the finished ones. Images that are held, shared or being
+   * Rolls back a {@link Stack}: cancels its unfinished copies and deletes the finished ones. Images that are held, shared or being
    * copied are kept, because others may rely on them. The rollback is not repeated for them later.
    */
   private void rollBack(Stack stack) {

@@ -15,7 +15,7 @@ import io.sealift.runtime.schedule.Backoff;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Parks a task after a failed attempt, until it is published again. */
+/** Schedules the retry of a task after a failed attempt, with backoff. The task is parked until then. */
 record TaskRetries(DecisionContext context) implements Decider {
   private static final int SILENT_TRIES = 3;
 
@@ -24,9 +24,7 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Handles a task that an agent could not start. The agent may have registered after the task was
-   * published. The next try usually succeeds. After several failed tries, users see the reason for
-   * the wait.
+   * Schedules the retry of a task that an agent could not start, for example because the agent registered after the task was published. The next try usually succeeds, so users see the reason only after several failures.
    */
   void handedBack(CopyTask task, FailureCode code, String reason) {
     Instant next = engineTime().plus(Backoff.TASK.after(task.dispatch()));
@@ -39,9 +37,9 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Parks a task that needs a newer release, and counts no failure. Returns false for a key change
-   * that must not take effect late, and for a copy. A copy waits as in any outage, so that a
-   * hostile source cannot hold it forever.
+   * Postpones a task that needs a newer release of Sealift, without counting a failure.
+ *
+ * @return false if the task may not wait indefinitely: a key change that must not take effect late, or a copy, which a hostile source could otherwise block forever
    */
   boolean holdsForUpgrade(CopyTask task, String reason) {
     Instant since = task.outage().map(CopyTask.Outage::since).orElse(engineTime());
@@ -63,7 +61,7 @@ record TaskRetries(DecisionContext context) implements Decider {
     return true;
   }
 
-  /** Ends the long pauses of tasks that may have waited for this region's upgrade. */
+  /** Retries at once the tasks that wait for a software upgrade and involve this region, because its new agent may have been upgraded. */
   void agentJoined(RegionId region) {
     for (CopyTask task : state().tasks().due(engineTime().plus(Backoff.UPGRADE.longest()))) {
       if (task.outage().filter(by -> by.code() == FailureCode.NEEDS_UPGRADE).isPresent()
@@ -88,10 +86,7 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Parks an operation that waits for a service. A key change fails instead, because it must not
-   * take effect long after its request. But a withdrawal that its site cannot save is already in
-   * effect in the site's memory, so it waits without a limit. No other key change fails with {@code
-   * STORE_UNAVAILABLE}.
+   * Schedules a retry of an operation that failed because a service is unavailable, and returns whether it did so. Key changes do not wait, because they must not take effect long after their request. The exception is {@code STORE_UNAVAILABLE}: the site has made the key unusable in memory but cannot save that yet, so the task waits without a limit.
    */
   boolean holdsOperation(CopyTask task, FailureCode code, String reason) {
 
@@ -117,11 +112,11 @@ record TaskRetries(DecisionContext context) implements Decider {
   }
 
   /**
-   * Parks the task with backoff during an outage. Returns false instead if the outage has lasted
+   * Schedules a retry of the task with backoff during an outage. Returns false instead if the outage has lasted
    * too long.
    */
   private boolean holds(CopyTask task, FailureCode code, String reason) {
-    // Time in which the calendar is off does not count as an outage, because the link may be down
+    // Time in which the bandwidth calendar forbids transfers does not count as an outage, because the link may be down
     // on purpose.
     boolean isOff = RegionRate.of(state(), task.region()).isOff() || isRuleBehindAbsentHub(task);
     Instant since =

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides the changes that depend only on time: publishes parked and silent tasks again, and
+ * Decides the changes that depend only on time: publishes tasks again when their backoff has ended or their agent has stopped reporting, and
  * removes or archives old records.
  */
 record TimeoutDecider(DecisionContext context) implements Decider {
@@ -51,10 +51,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Checks the tasks that are with a region's agents. Silence counts only while the agents are
-   * heard at all. During a Kafka outage no agent is heard, and a new owner has not heard any agent
-   * yet, but the task may still be running. A task that was last heard before such a break is
-   * handled like one that no agent has started: it is published again and does not fail.
+   * Returns decisions for the region's published tasks that have stopped reporting or were never started. A missing report counts as a failure only while the engine is in contact with the region's agents. After a gap in contact, such as a Kafka outage or a failover, the task is published again without counting a failure.
    *
    * @param listening since when the region's agents have been heard without a break
    */
@@ -106,7 +103,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void again(CopyTask task) {
     liveness().forget(task.taskId());
     if (exceedsRate(task)) {
-      // The segment waits in the queue again.
+      // Removing the task puts its segment back into the queue of pending segments.
       changes().remove(task.key());
     } else {
       changes().dispatch(task.redispatched(engineTime()));
@@ -144,15 +141,15 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a limited number of decisions about old records.
-   *
-   * @param isSkipped whether to leave out this key, so that it does not use up the limit
+   * Returns a bounded list of cleanup decisions, which remove expired records, end abandoned imports, and archive old jobs and operations.
+ *
+ * @param isSkipped tests a record's journal key; matching records are omitted
    */
   List<Decision> expiries(Predicate<String> isSkipped) {
     List<Decision> expiries = new ArrayList<>(new StackDecider(context).expiries(isSkipped));
     expiries.add(Decision.repeated("outcomes and request tokens", this::expire));
     expiries.add(Decision.repeated("abandoned imports", this::endAbandonedImports));
-    // Jobs and operations record their end in the time of day, not in the engine's time.
+    // The end times of jobs and operations are wall-clock times, so compare them with the wall clock, not with EngineTime.
     Instant certain = Collections.min(List.of(now(), ClockReading.confirmed(state(), now())));
     state()
         .expiry()
@@ -171,7 +168,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
   private void archive(CopyJob job) {
     Optional<AcceptedRequest> request =
         job.request(state()).filter(accepted -> accepted.jobId().equals(job.jobId()));
-    // A job with a recent request only seems old: a clock that was behind has dated its end.
+    // Archive only if the request is old too: the job's end time may come from a clock that was behind.
     if (request.stream().allMatch(accepted -> isOver(accepted.at(), policy().archiveAfter()))) {
       changes().archive(ArchivedWork.of(state(), job));
       request.ifPresent(accepted -> changes().remove(accepted.key()));
@@ -182,7 +179,7 @@ record TimeoutDecider(DecisionContext context) implements Decider {
     expired().forEach(changes()::remove);
   }
 
-  /** Whether expired records or stacks may remain after {@link #expiries}. */
+  /** Whether more records may have expired than one call of {@link #expiries} can clean up. */
   boolean isBehind(Predicate<String> isSkipped) {
     return expired().size() == EnginePolicy.EXPIRED_AT_ONCE
         || new StackDecider(context).expiries(isSkipped).size() == EnginePolicy.STACKS_AT_ONCE;

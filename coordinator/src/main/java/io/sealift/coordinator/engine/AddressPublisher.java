@@ -28,21 +28,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the addresses and keys of agents on to all sites. Every site downloads each record, so
- * only changes are sent, within each region's budget. It reads the directives to learn what earlier
+ * only changes are sent, with a rate limit for each region. It reads the directives to learn what earlier
  * owners of the engine have sent. Thread-safe, if only one thread calls {@link #step}.
  */
 final class AddressPublisher implements RecordHandler {
   private static final Logger LOGGER = LoggerFactory.getLogger(AddressPublisher.class);
 
   /**
-   * The interval between two steps. It is short, because a new agent cannot fetch blocks until its
+   * The interval between two checks for changed agent addresses. It is short, because a new agent cannot fetch blocks until its
    * address is known.
    */
   static final Duration STEP = Duration.ofMillis(100);
 
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
 
-  /** Writes a record of the directives, and waits for Kafka. Null removes the key. */
+  /** Writes a record to the directives topic, and waits for Kafka's acknowledgement. A null value is a tombstone. */
   @FunctionalInterface
   interface Sender {
     void send(String key, byte @Nullable [] value) throws IOException, InterruptedException;
@@ -78,7 +78,7 @@ final class AddressPublisher implements RecordHandler {
         published.put(name, address);
       }
     } catch (MessageFormatException e) {
-      published.remove(name); // The next step replaces it.
+      published.remove(name); // Unreadable, so the address will be published again.
     }
   }
 
@@ -93,7 +93,7 @@ final class AddressPublisher implements RecordHandler {
   }
 
   /**
-   * Sends the changes since the last step.
+   * Publishes the agent addresses that have changed since the last call.
    *
    * @param isInCharge whether this coordinator owns the engine, and Kafka answers
    * @param now the time of the registry's clock
@@ -132,7 +132,7 @@ final class AddressPublisher implements RecordHandler {
     }
   }
 
-  // Removing an address needs no budget, because a stolen agent key must always stop working.
+  // Removing an address is not rate-limited, because a stolen agent key must always stop working.
   private void publish(AgentName name, Optional<AgentAddress> wanted, Instant now)
       throws IOException, InterruptedException {
     @Nullable AgentAddress known = published.get(name);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sets a deadline for the decision about a command. A broker or an engine that was paused or busy
  * may get to the command after its sender has reported a failure. The deadline uses the broker's
- * clock, which also dates the record, so no other clocks need to agree. Thread-safe.
+ * clock, which also sets the record's timestamp, so no other clocks need to agree. Thread-safe.
  */
 final class CommandDeadline {
   private static final String HEADER = "sealift-deadline";
@@ -27,7 +27,7 @@ final class CommandDeadline {
 
   private volatile @Nullable BrokerTime told;
 
-  /** Updates the broker's time from a record that it has just dated. */
+  /** Updates the estimate of the broker's clock from the timestamp of a record that was just written. */
   void updateBrokerTime(RecordMetadata at) {
     told = new BrokerTime(at.timestamp(), System.nanoTime());
   }

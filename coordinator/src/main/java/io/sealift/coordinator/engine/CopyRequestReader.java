@@ -109,7 +109,7 @@ final class CopyRequestReader {
       Optional<AccountId> account,
       Refusal refusal,
       Instant now) {
-    // Names the token only for a signed request. Otherwise a forged request could make another
+    // The refusal event includes the request token only for a signed request. Otherwise a forged request could make another
     // sender's token look refused.
     Optional<RequestToken> token =
         account.flatMap(signer -> RequestOutline.of(record.value()).token());

@@ -89,7 +89,7 @@ final class EngineInputs {
     this.metrics = metrics;
   }
 
-  /** Sets the current ends of the topics. Records from there on are new. */
+  /** Sets the current end offsets of the input topics. Records before these offsets are backlog, and later records count as just written. */
   void readingFrom(Map<TopicPartition, Long> ends) {
     age.readingFrom(ends);
   }
@@ -108,7 +108,7 @@ final class EngineInputs {
     changes.causedBy(Optional.empty());
   }
 
-  // For commands and reports, the sender has already created the span.
+  // Returns the record's tracing context. A copy request gets a new span; commands and reports use their sender's span.
   private Optional<TraceParent> trace(ConsumerRecord<String, byte[]> record) {
     String header = TraceHeader.text(record.headers());
     return switch (record.topic()) {
@@ -214,10 +214,10 @@ final class EngineInputs {
   }
 
   /**
-   * Decides a site's record within the region's budgets. Skipping is safe: agents repeat their own
+   * Decides a record from an agent, or skips it if the region has exceeded its rate limit. Skipping is safe: agents repeat their own
    * messages, and the engine publishes a task again if no report arrives.
    */
-  @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits the defects a site can trigger.
+  @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits exceptions caused by a site.
   private void site(ConsumerRecord<String, byte[]> record, Changes changes, Instant now)
       throws MessageFormatException {
     if (!records.admits(record)) {
@@ -263,7 +263,7 @@ final class EngineInputs {
   }
 
   /**
-   * Whether the report advances work that users have requested. Such a report needs no budget,
+   * Whether the report advances work that users have requested. Such a report is not rate-limited,
    * because that work bounds its effects.
    */
   private static boolean advancesWork(ReportMessage message, ClusterState state) {
@@ -287,7 +287,7 @@ final class EngineInputs {
     AgentMessage message = agents.decode(record);
     if (message instanceof AgentMessage.AgentRegistered agent) {
       var seen = agent.seen();
-      // Rate-limited, because each forged position costs a signature check.
+      // Check an agent's claim that it has seen journal records which are now missing. This is rate-limited, because even a forged claim costs a signature check.
       if (seen.isPresent()
           && JournalRevision.history(changes.state()).lacks(seen.get().position())
           && faults.take("positions of " + agent.region(), 1, record.timestamp())) {
@@ -303,7 +303,7 @@ final class EngineInputs {
         // stopped long ago.
         && recordAge.compareTo(registered.silence()) <= 0
         && decider.acceptsStore(changes, registered, now)
-        // Each agent that joins changes the directives with the region's rate limits.
+        // Rate-limit new agents, because each one makes the engine resend the region's directives.
         && (decider.roster().has(registered.name(), changes.time())
             || pays(registered, record.value().length, changes))) {
       if (!decider.roster().has(registered.name(), changes.time())) {
@@ -314,7 +314,7 @@ final class EngineInputs {
   }
 
   /**
-   * Decides an unsolicited message if its region has budget left, and charges the region for the
+   * Decides an unsolicited message if its region's token bucket is not empty, and charges the bucket for the
    * bytes that the decision writes to the journal.
    */
   private void unasked(RegionMessage message, Changes changes, Runnable decision) {
@@ -327,7 +327,7 @@ final class EngineInputs {
     }
   }
 
-  // One budget per message type, so that a long inventory cannot keep an agent from starting.
+  // Takes bytes from the region's token bucket for this message type. Each type has a separate bucket, so that large store listings cannot block an agent's startup messages.
   private boolean pays(RegionMessage message, long bytes, Changes changes) {
     String spender = StrictJson.nameOf(message.getClass()) + " of " + message.region();
     return unasked.take(spender, bytes, changes.time().toEpochMilli());

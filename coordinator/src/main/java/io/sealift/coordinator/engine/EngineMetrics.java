@@ -29,7 +29,7 @@ final class EngineMetrics {
     this.setAside = meters.counter(MetricNames.SET_ASIDE);
   }
 
-  /** Counts changes after the journal has stored them. */
+  /** Updates the metrics for a batch of changes, after the journal has stored the batch. */
   void decided(Changes changes, Duration latency) {
     journalRecords.increment(changes.records().size());
     fencedResults.increment(changes.fencedResults());

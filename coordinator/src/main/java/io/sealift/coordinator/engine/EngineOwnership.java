@@ -39,8 +39,7 @@ final class EngineOwnership implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(EngineOwnership.class);
   private static final Duration ADVANCE_INTERVAL = Duration.ofMillis(200);
   private static final Duration OFFSET_INTERVAL = Duration.ofSeconds(5);
-  // Limits the directives of one step, so that the first decisions of a new owner need not wait for
-  // those of all jobs.
+  // After a takeover, the directives of at most this many jobs are resent in each batch, so that resending does not delay the first decisions.
   private static final int MOST_DIRECTED = 500;
   // A decision that failed would fail again in each step, so it is skipped for this time.
   private static final Duration REST = Duration.ofMinutes(1);
@@ -100,7 +99,9 @@ final class EngineOwnership implements AutoCloseable {
     boolean on(Changes changes) throws JournalLostException;
   }
 
-  /** Does work on the state. If the journal does not store its changes, they are undone. */
+  /** Runs {@code work} on the cluster state under its lock, and rolls back any changes that were not appended to the journal.
+ *
+ * @param hears whether Kafka is reachable */
   private boolean change(boolean hears, Work work) throws JournalLostException {
     ClaimResult held = Objects.requireNonNull(claimed);
     held.lock().lock();
@@ -118,10 +119,9 @@ final class EngineOwnership implements AutoCloseable {
   }
 
   /**
-   * Sets the positions from which the inputs are read. The next decision commits them for the
-   * consumer group.
-   *
-   * @param ends the current ends of the inputs
+   * Sets the offsets from which the input topics are read. The next batch commits them for the consumer group.
+ *
+ * @param ends the current end offsets of the input topics
    */
   void readFrom(Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> ends) {
     decided.putAll(positions);
@@ -133,7 +133,7 @@ final class EngineOwnership implements AutoCloseable {
   }
 
   /**
-   * Handles a topic that was deleted and recreated. An input is read from its start. For the
+   * Handles a topic that was deleted and recreated. An input topic is read from its start. For the
    * directives topic, all directives are published again.
    */
   void recreated(TopicPartition partition) throws JournalLostException {
@@ -199,7 +199,7 @@ final class EngineOwnership implements AutoCloseable {
     }
     if (due || !changes.isEmpty()) {
       due(changes, batch.now()).forEach(decision -> decide(decision, changes));
-      // After changes, there may be more to do at once: a turn hands out a limited number of tasks.
+      // If this batch has changed anything, run the next one without a pause, because each batch publishes only a limited number of tasks.
       boolean isDone = changes.isEmpty() && !decider.hasDueRegions();
       advancedAtNanos = batch.start() - (isDone ? 0 : ADVANCE_INTERVAL.toNanos());
       decide(effects.progress(changes, batch.now()), changes);
@@ -276,7 +276,7 @@ final class EngineOwnership implements AutoCloseable {
   }
 
   /**
-   * Makes one decision, or sets it aside if it fails. The other decisions of the batch continue.
+   * Makes one decision, or rolls it back and records the failure if it throws. The other decisions of the batch continue.
    */
   // Catches any exception, because the next owner of the engine would run into the same defect.
   @SuppressWarnings("checkstyle:IllegalCatch")
@@ -290,7 +290,7 @@ final class EngineOwnership implements AutoCloseable {
     }
   }
 
-  @SuppressWarnings("checkstyle:IllegalCatch") // See decide().
+  @SuppressWarnings("checkstyle:IllegalCatch") // A bug must not stop the engine.
   private void setAside(Decision decision, Changes changes, String reason, Throwable cause) {
     tell(decision, cause, "cannot be decided, set aside");
     metrics.setAside();
@@ -334,7 +334,7 @@ final class EngineOwnership implements AutoCloseable {
     return true;
   }
 
-  @SuppressWarnings("checkstyle:IllegalCatch") // See decide().
+  @SuppressWarnings("checkstyle:IllegalCatch") // A bug must not stop the engine.
   private Outbox outbox(Batch batch) throws AppendRefusedException {
     Changes changes = batch.changes();
     try {

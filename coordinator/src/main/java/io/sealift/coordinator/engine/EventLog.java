@@ -37,7 +37,7 @@ final class EventLog {
     LoggingEventBuilder line =
         (isDamage ? LOGGER.atWarn() : LOGGER.atInfo()).addKeyValue("event", event.type());
     if (isDamage) {
-      // An agent wrote this reason. A repair deletes the damaged files, so only the log keeps it.
+      // Log the description of the damage. It comes from an agent, not a user, and is the only evidence left once a repair has deleted the files.
       line = line.addKeyValue("reason", event.data().get("reason"));
     }
     Object jobId = event.data().get("jobId");
@@ -62,7 +62,7 @@ final class EventLog {
     line.log("job event");
   }
 
-  /** Names the version of an event by ids, because its name is text from a user. */
+  /** Describes an event's version by its number, account and image ids. The image name is omitted, because text from users must not be logged. */
   static String version(Map<String, ?> data) {
     return "version %s of account %s, images %s"
         .formatted(

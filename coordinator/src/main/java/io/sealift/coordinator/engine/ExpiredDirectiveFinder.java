@@ -19,7 +19,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * coordinator can announce its key during a Kafka outage. Thread-safe.
  */
 final class ExpiredDirectiveFinder extends AgeAwareHandler {
-  /** Longer than the validity of any ticket. */
+  /** How long the directive about a revoked right is kept. It exceeds the validity of any ticket that could still use the right. */
   private static final Duration TICKETS_EXPIRED_AFTER = Duration.ofHours(1);
 
   private final String ownKey;

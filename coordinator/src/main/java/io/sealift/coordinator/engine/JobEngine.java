@@ -100,7 +100,7 @@ public final class JobEngine implements AutoCloseable {
   }
 
   /**
-   * This coordinator as a candidate for the engine.
+   * This coordinator's settings in the Kafka consumer group that elects the engine's owner.
    *
    * @param coordinatorId unique among all coordinators
    * @param sessionTimeout after this time without a sign of life, another coordinator takes over
@@ -156,7 +156,7 @@ public final class JobEngine implements AutoCloseable {
   }
 
   /**
-   * Handles a topic that was deleted and recreated. An input is read from its start. For the
+   * Handles a topic that was deleted and recreated. An input topic is read from its start. For the
    * directives topic, all directives are published again.
    */
   public void recreated(String topic) {
@@ -207,7 +207,7 @@ public final class JobEngine implements AutoCloseable {
           .setCause(problem)
           .log("engine lost after an internal error, back on standby");
     }
-    // It is normal that another coordinator takes over.
+    // Report a health problem, unless the cause is a normal takeover by another coordinator.
     if (!(problem.getCause() instanceof ProducerFencedException)) {
       health.reportLasting(PART, reason);
     }
@@ -284,8 +284,8 @@ public final class JobEngine implements AutoCloseable {
               behind = false;
             }
             boolean decided = held.step(records, !health.isUnreachable());
-            // Only a step that works shows that the engine is healthy. In a loop of failures, the
-            // claim succeeds each time.
+            // Clear the health problem only after the engine has worked. Claiming the engine is
+            // no proof of health, because it also succeeds in a crash loop.
             if (decided || System.nanoTime() - claimedAtNanos > CALM_NANOS) {
               health.resolved(PART);
             }
@@ -313,7 +313,7 @@ public final class JobEngine implements AutoCloseable {
               clock);
       ownership = held;
       Generation generation = held.claim(member.coordinatorId());
-      // Read after the claim, because until then an earlier owner can still commit offsets.
+      // Read the offsets after claiming the engine: until then, the old owner can still commit.
       held.readFrom(
           new InputOffsets(settings).settle(consumer), consumer.endOffsets(consumer.assignment()));
       consumer.resume(consumer.assignment());
@@ -327,9 +327,9 @@ public final class JobEngine implements AutoCloseable {
           .log("engine claimed");
     }
 
-    // The removal of a region ends the session, because the session's producer would keep the ids
-    // of the deleted topics. It could then commit no offsets if a region of the same name is added
-    // again.
+    // Subscribes to the topics of new regions. Returns false to end the session if a region was
+    // removed: the Kafka producer caches the ids of the deleted topics, and could not commit
+    // offsets if a region of the same name were added again.
     private boolean followsRegions() {
       if (regionChanges != followed.regionChanges()) {
         regionChanges = followed.regionChanges();
@@ -372,8 +372,8 @@ public final class JobEngine implements AutoCloseable {
       assigned = consumer.assignment().contains(InputTopics.OWNERSHIP);
       behind |= !partitions.isEmpty();
       if (ownership == null) {
-        // The earlier owner may still decide records. A fetch would also delay the claim, because a
-        // broker answers requests in order.
+        // Fetch nothing until the engine is claimed: the old owner may still process these records,
+        // and a pending fetch would delay the claim, because brokers answer requests in order.
         consumer.pause(partitions);
       }
       if (!assigned) {

@@ -40,11 +40,11 @@ public interface JobJournal extends AutoCloseable {
   void close();
 
   /**
-   * The result of a claim.
+   * The data that a coordinator gets when it takes over the journal as the engine's new owner.
    *
    * @param state contains all records of the journal. The owner changes it with each decision.
    * @param lock must be held while the state is read or has changes that the journal has not stored
-   * @param marked the newest position that this coordinator has seen, also before its start
+   * @param marked the newest journal position that this coordinator has seen, including before a restart
    */
   record ClaimResult(
       Generation generation, ClusterState state, Lock lock, JournalPosition marked) {}

@@ -43,13 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class JournalFollower implements RecordHandler {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  // The most own records that are cached for the reader. It must decode any further ones.
+  // Size limit of the cache that saves decoding the records which this coordinator wrote itself.
   private static final int MOST_KEPT = 100_000;
 
   private final ClusterView view;
   private final Consumer<Entity> seen;
 
-  // Fair, because the engine releases it only for a moment when there is much to decide.
+  // The lock is fair, because a busy engine would otherwise starve the other threads.
   private final ReentrantLock lock = new ReentrantLock(true);
   private final Condition progress = lock.newCondition();
   private final ClusterState state = new ClusterState();
@@ -61,7 +61,7 @@ public final class JournalFollower implements RecordHandler {
   private final AtomicLong regionChanges = new AtomicLong();
   private final AtomicLong catalogChanges = new AtomicLong();
 
-  /** The engine's own records from the last appends, by offset. The reader removes them. */
+  /** Records that this coordinator's engine has written, by offset, until they are read back. */
   private final Map<Long, Change> appended = new ConcurrentHashMap<>();
 
   // The reader's thread owns these fields. The engine reads them only while the reader has no
@@ -73,7 +73,7 @@ public final class JournalFollower implements RecordHandler {
   /** The records of a newer release that cannot be decoded even in part: key and reason. */
   private final Map<String, String> hidden = new HashMap<>();
 
-  /** The valid records of a transaction that is not read to its end. The view lacks them. */
+  /** The records of a partly read transaction, held back from the {@link ClusterView}. */
   private final List<Change> unfinished = new ArrayList<>();
 
   /** The offset after the last record that was read. */
@@ -137,16 +137,14 @@ public final class JournalFollower implements RecordHandler {
 
   @Override
   public void recordsLost(String topic) {
-    // Reading again from the start would show a state without the lost records, as if they had
-    // never existed.
+    // Fail instead of reading the journal again, which would silently yield a state without the lost records.
     throw new IllegalStateException(
         "%s has lost records. Stop all coordinators, and run sealift restore FILE"
             .formatted(topic));
   }
 
   /**
-   * Keeps the entities while the journal is read again. Otherwise the view would go back to older
-   * values, which the journal still contains.
+   * Prepares for reading the journal again from its start. The current entities are kept, so that users do not see older values during the replay.
    */
   @Override
   public void readingAgain() {
@@ -166,9 +164,9 @@ public final class JournalFollower implements RecordHandler {
     }
     lock.lock();
     try {
-      // In this order, targets go before their jobs, because indexes find the job of a target.
+      // Reverse key order removes targets before their jobs, which the indexes still need.
       for (String key : deleted.stream().sorted(Comparator.reverseOrder()).toList()) {
-        // This coordinator's engine may have just written the key again.
+        // Keep the entity in the engine's state if the engine has just written it again.
         if (state.find(key).equals(view.read(known -> known.find(key)))) {
           state.apply(key, null);
         }
@@ -219,8 +217,7 @@ public final class JournalFollower implements RecordHandler {
   }
 
   /**
-   * Gives a transaction to the view in one step. Otherwise a request could find an image without
-   * its job. A gap in the offsets shows the end of a transaction, because its marker takes one.
+   * Applies the buffered transaction to the {@link ClusterView} atomically, so that no request sees an image without its job. Called at each offset gap, which is a Kafka commit marker.
    */
   private void show() {
     view.visit(
@@ -241,14 +238,13 @@ public final class JournalFollower implements RecordHandler {
   }
 
   private void apply(ConsumerRecord<String, byte[]> record) {
-    // Waits for the lock, because the engine may be appending this very record. Its entity then
-    // need not be decoded.
+    // Take the lock before decoding: if the local engine is still appending this record, its entity is cached afterwards and needs no decoding.
     boolean isNew = record.offset() >= end;
     if (isNew) {
       lock.lock();
     }
     try {
-      // The header comes first, because it tells the format.
+      // Read the header before the value, because it names the data format.
       Generation writer = JournalCodec.generation(record.headers());
       Change change = change(record);
       boolean valid = isValid(change, writer);
@@ -301,12 +297,12 @@ public final class JournalFollower implements RecordHandler {
       if (shown.isEmpty()) {
         hidden.put(record.key(), reason);
       }
-      // The earlier value stays, because the record is no deletion.
+      // If the record cannot be decoded at all, keep the entity's previous value.
       return new Change(record.key(), shown.or(() -> read(known -> known.find(record.key()))));
     }
   }
 
-  /** The engine's thread must hold this lock while it uses the state or any method below. */
+  /** Returns the lock that the engine's thread must hold while it uses the cluster state. */
   ReentrantLock lock() {
     return lock;
   }
@@ -343,7 +339,7 @@ public final class JournalFollower implements RecordHandler {
    */
   ClusterState state() throws UnusableJournalException {
     if (!unknown.isEmpty()) {
-      // Prefers a hidden record, because only its reason names the release that it needs.
+      // Prefer the error of a wholly unreadable record: only it names the required release.
       throw new UnusableJournalException(
           (hidden.isEmpty() ? unknown : hidden).values().iterator().next());
     }
@@ -354,7 +350,7 @@ public final class JournalFollower implements RecordHandler {
     return gate.current();
   }
 
-  /** Returns the keys with an invalid last record in the journal. */
+  /** Returns the keys where the last record was ignored, because an outdated owner wrote it. */
   Set<String> ignored() {
     return ignored;
   }

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
  * restored from an old backup. A coordinator that continued from there would forget jobs, and would
  * delete the data of images that it does not know.
  *
- * <p>A second line has the newest position. It finds a journal that has lost only the end of its
- * last generation. Such a journal is usable, like a backup, after a confirmation. Thread-safe.
+ * <p>The file's second line holds the newest {@link JournalPosition}, to detect a journal that has lost only its last records. Such a journal is treated like a restored backup. Thread-safe.
  */
 public final class JournalHighWaterMark {
   private static final Logger LOGGER = LoggerFactory.getLogger(JournalHighWaterMark.class);
@@ -67,7 +66,7 @@ public final class JournalHighWaterMark {
   }
 
   /**
-   * Advances the stored position to the end of the history. If the history lacks the stored
+   * Saves the journal's current end as the newest position seen. If the journal's history lacks the stored
    * position, that position stays, because it proves that records were lost.
    */
   public synchronized void recordPosition(JournalHistory history) {
@@ -97,8 +96,7 @@ public final class JournalHighWaterMark {
   }
 
   /**
-   * Returns the problem of a journal that ends at this generation, and how to solve it. Empty if
-   * there is none.
+   * Returns an error message with advice if the journal ends at an older generation ({@code found}) than this coordinator has seen, and so has lost records.
    */
   public synchronized Optional<String> problem(Generation found) {
     return found.compareTo(newest) >= 0

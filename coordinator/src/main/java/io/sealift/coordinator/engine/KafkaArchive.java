@@ -44,7 +44,7 @@ public final class KafkaArchive implements Archive, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MOST_JOBS = 100;
 
-  /** One fetch holds about 30 jobs. The jobs of one request are often adjacent in the topic. */
+  /** The size of one Kafka fetch, enough for about 30 archived jobs. The jobs of one request are often adjacent in the topic. */
   private static final int FETCH_BYTES = 64 << 10;
 
   /**

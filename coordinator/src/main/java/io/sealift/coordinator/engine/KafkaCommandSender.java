@@ -42,7 +42,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   // The maximum time that a command waits for Kafka's client.
   private static final Duration HANDOVER = Duration.ofSeconds(2);
 
-  // The rest of the timeout is for the commit, and for the outcome to reach this coordinator.
+  // The time in which the engine must decide a command. It is shorter than TIMEOUT, to leave time for the commit and for the result to reach this coordinator.
   private static final Duration DEADLINE = TIMEOUT.minusSeconds(1);
 
   private final JsonMessageCodec<CommandMessage> codec = JsonMessageCodec.of(CommandMessage.class);
@@ -106,8 +106,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
                     if (problem == null) {
                       deadline.updateBrokerTime(metadata);
                     } else if (!(problem instanceof RetriableException)) {
-                      // After other errors, Kafka may have the command. So the answer waits for the
-                      // timeout.
+                      // Fail at once only for a permanent error. After a retriable error, Kafka may have stored the command, so wait for the result or the timeout.
                       outcome.completeExceptionally(problem);
                     }
                   });
@@ -142,8 +141,7 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
   }
 
   /**
-   * Completes the command that this entity is the outcome of. Called for each entity that the view
-   * has read.
+   * Completes a waiting command's future if this entity is its {@link CommandOutcome}. Called for each entity read from the journal.
    */
   public void seen(Entity entity) {
     if (entity instanceof CommandOutcome decided) {

@@ -45,15 +45,13 @@ public final class KafkaJobJournal implements JobJournal {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaJobJournal.class);
   private static final TopicPartition JOURNAL = new TopicPartition(Topics.JOURNAL, 0);
 
-  // All readers ignore this record: no entity or job has this key, and no owner has this
-  // generation.
+  // The key of the no-op record that a new owner of the engine writes first. Readers ignore it, because no entity or job has this key.
   private static final String FENCE = "engine/fence";
 
-  // The next owner publishes all tasks again that were not sent in this time.
+  // How long close() waits for unsent tasks. The next owner of the engine publishes the rest.
   private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-  // Names no member of the group, because Kafka would refuse the offsets of a member while the
-  // group changes. The transactional id alone decides which owner may write.
+  // The consumer group for committing input offsets. It has no member id, because Kafka would refuse a member's offsets during a rebalance. The transactional id alone decides which owner may write.
   @SuppressWarnings("removal") // This type becomes an interface in Kafka 5.0.
   private static final ConsumerGroupMetadata INPUTS =
       new ConsumerGroupMetadata(Topics.ENGINE_GROUP);
@@ -115,8 +113,7 @@ public final class KafkaJobJournal implements JobJournal {
       LinkedHashMap<String, Optional<Entity>> records = new LinkedHashMap<>();
       EngineClaim claim = new EngineClaim(generation, coordinatorId, clock.instant());
       records.put(claim.key(), Optional.of(claim));
-      // Compaction keeps the last record of each key, even an ignored one. The valid records are
-      // therefore written again.
+      // Rewrite each entity that a fenced owner has overwritten. Otherwise compaction would keep only that owner's invalid record.
       journal.ignored().forEach(key -> records.put(key, state.find(key)));
       append(records, Outbox.EMPTY);
       state.apply(claim.key(), claim);
@@ -185,7 +182,7 @@ public final class KafkaJobJournal implements JobJournal {
     if (time().isAfter(outbox.deadline())) {
       throw new AppendRefusedException("a command has missed its deadline", null);
     }
-    // The reader must not handle the records before it knows that they are in the state.
+    // Hold the lock during the commit, so that the JournalFollower does not apply these records to the state a second time.
     journal.lock().lock();
     try {
       commit(messages, outbox);
@@ -206,7 +203,7 @@ public final class KafkaJobJournal implements JobJournal {
     outbox.tasks().forEach(this::publish);
   }
 
-  /** Returns the time of the brokers' clock, which dates the records. Valid from the claim on. */
+  /** Estimates the brokers' current time from the timestamp of the last appended record. Valid only after {@link #claim}. */
   Instant time() {
     return Instant.ofEpochMilli(datedMillis).plusNanos(System.nanoTime() - datedAtNanos);
   }
@@ -265,7 +262,7 @@ public final class KafkaJobJournal implements JobJournal {
       firstAppended = Math.min(firstAppended, at.offset());
       lastAppended = at.offset();
       datedMillis = at.timestamp();
-      // Uses the transaction's start, because a broker with a slow disk responds long after it has
+      // Pair the broker's timestamp with the local time at the transaction's start, because a broker with a slow disk responds long after it has
       // set the record's timestamp.
       datedAtNanos = begin;
     }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Answers inputs that need a newer release. They are no fault of their sender, so they do not
+ * Handles commands and reports that only a newer release of Sealift can decode. They are no fault of their sender, so they do not
  * become dead letters. Each method throws if the input is malformed instead.
  */
 final class NewerReleaseInputs {

@@ -12,8 +12,8 @@ import org.apache.kafka.common.TopicPartition;
  * with the records. Tasks are sent after the records are durable. They contain only data that the
  * journal has. If a task is lost, it is published again because no agent starts it.
  *
- * @param offsets the positions up to which inputs are decided; may be empty
- * @param deadline by the brokers' clock; afterwards, no append begins
+ * @param offsets the offsets of the input topics to commit; may be empty
+ * @param deadline the latest time, by the brokers' clock, at which the transaction may begin
  */
 public record Outbox(
     List<ProducerRecord<String, byte[]>> messages,

@@ -73,8 +73,7 @@ public final class OutboxMessageFactory {
     AccountId accountId();
 
     /**
-     * Returns the account with everything it needs. Returns the existing account if nothing is
-     * missing.
+     * Returns the administrator's account, created or completed with its access key if necessary.
      */
     Account account(Optional<Account> existing);
 
@@ -83,8 +82,7 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Gives the administrator a new access key if the batch has detected lost journal records. The
-   * old key must not confirm the loss, because a lost decision may have disabled it.
+   * Gives the administrator a new access key if the batch has detected lost journal records. The old key cannot be trusted, because one of the lost records may have disabled it.
    */
   void afterLoss(Changes changes) {
     Optional<String> loss = Restore.unconfirmedLoss(changes.state());
@@ -104,8 +102,7 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Makes the changes that a new owner journals first: the administrator's account, if it is
-   * missing or has another key.
+   * Creates the administrator's account, or updates its access key, when this coordinator takes over the engine.
    */
   void atClaim(Changes changes) {
     String key = Account.KIND + administrator.accountId();
@@ -114,7 +111,7 @@ public final class OutboxMessageFactory {
 
   /**
    * Returns the messages that a new owner sends to agents at once: each region's keys and store.
-   * Directives follow with the next decisions, because there may be very many jobs.
+   * The jobs' directives follow in later batches, because there may be very many jobs.
    */
   List<ProducerRecord<String, byte[]>> messagesAtClaim(Changes changes) {
     // The stores come last, because an agent starts when it hears of its store, and must know its
@@ -141,9 +138,7 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Returns the directives that announce a region's removal, or that clear an earlier one. If the
-   * name is added again, the new agents must not find the old store, key ring or limit. Nor must a
-   * new machine find the store of the one that it replaces.
+   * Returns the directives that announce a region's removal, or that clear that announcement when the region is added again. They also clear the old store, key ring and rate limit of a removed region, and the store of a replaced machine, so that new agents do not inherit them.
    */
   private Stream<ProducerRecord<String, byte[]>> ofRegion(ClusterState state, Region region) {
     RegionId id = region.region();
@@ -162,7 +157,7 @@ public final class OutboxMessageFactory {
   }
 
   /**
-   * Withdraws the suspended access keys, because agents that ran before a restore still accept
+   * Returns directives that revoke the suspended access keys, because agents that ran before a restore still accept
    * their tickets.
    */
   private Stream<ProducerRecord<String, byte[]>> suspended(ClusterState state) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks Kafka regularly how many tasks of each region no agent has taken yet. The gauge of a region
- * is not a number while Kafka does not answer. Uses its own thread.
+ * is NaN while Kafka does not answer. Uses its own thread.
  */
 public final class TaskLagMonitor implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskLagMonitor.class);

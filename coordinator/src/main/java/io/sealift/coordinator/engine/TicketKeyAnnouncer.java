@@ -44,7 +44,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
 
   public static final Duration INTERVAL = Duration.ofSeconds(10);
 
-  /** Every site downloads each announcement, so a quiet cluster gets one in this many intervals. */
+  /** An idle cluster announces the ticket key only once in this many intervals, to save traffic: every site downloads each announcement. */
   private static final int QUIET_INTERVALS = 6;
 
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -154,7 +154,9 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
     replaced = isReplaced;
   }
 
-  /** Starts the {@link AddressPublisher}. The clock is that of the registry. */
+  /** Starts publishing the agents' addresses to all sites, while {@code isInCharge} is true.
+ *
+ * @param clock the clock that {@code agents} uses */
   public void publishAddresses(AgentRegistry agents, Clock clock, BooleanSupplier isInCharge) {
     repeating.repeat(
         Duration.ZERO,
@@ -163,8 +165,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   }
 
   private void repeat() throws InterruptedException {
-    // Announces early after any other directive. It may be the address of a new agent, which waits
-    // to learn the coordinator's time.
+    // Announce the key early if another directive has arrived. That directive may be the address of a new agent, which needs the coordinator's time from the announcement.
     if (leftovers.takeNews() || ++intervals >= QUIET_INTERVALS) {
       intervals = 0;
       announceAgain();

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the rows of one scrape, for gauges with tags that come and go. Used by one thread at a
+ * Collects the values of one Prometheus scrape as rows of Micrometer {@link MultiGauge}s, so that the set of time series can change between scrapes. Used by one thread at a
  * time.
  */
 final class GaugeRows {

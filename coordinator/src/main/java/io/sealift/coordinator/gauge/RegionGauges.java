@@ -24,7 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Gauges of each region. A region without agents has rows too, so that monitoring can detect it.
+ * Gauges of each region. A region without agents is exported too, so that monitoring can detect it.
  */
 record RegionGauges(ClusterView view, LiveAgents agents, GaugeRows rows) {
   void add(RegionId region, Instant now) {

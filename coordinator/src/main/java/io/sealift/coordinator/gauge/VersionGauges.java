@@ -31,12 +31,12 @@ import java.util.stream.Stream;
 /** Gauges of the regions and hosts that lack a version. Used by one thread at a time. */
 final class VersionGauges {
   /**
-   * The limit of series that name a missing version, for regions and for hosts each. The counts per
+   * The maximum number of time series that are labelled with a missing version. It applies separately to regions and to hosts. The counts per
    * region are not limited.
    */
   private static final int MAX_NAMED = 200;
 
-  /** A region or a host lacks this version. The host is empty for the region itself. */
+  /** A version that a region or a host lacks. {@code host} is empty if the region itself lacks it. */
   private record MissingVersion(RegionId region, String host, VersionId version, Instant since) {
     Tags tags() {
       return Tags.of("region", region.value(), "host", host)
@@ -47,10 +47,10 @@ final class VersionGauges {
   }
 
   /**
-   * A region lacks versions of a name.
+   * The versions of one image name that a region should have but lacks.
    *
    * @param oldest when the oldest of them was created
-   * @param latest empty if the region lacks only older versions
+   * @param latest the newest wanted version; empty if the region lacks only older versions
    */
   private record Backlog(RegionId region, Instant oldest, Optional<MissingVersion> latest) {}
 
@@ -131,7 +131,7 @@ final class VersionGauges {
     if (oldest.isEmpty() || AwaitedRegions.unjoinedOnRouteTo(named.state(), region).isPresent()) {
       return Optional.empty();
     }
-    // The newest version counts before its release too, because the release waits for this region.
+    // Report the newest version as missing even if it is not released yet, because the release waits for this region.
     VersionId newest = Collections.max(wanted);
     Optional<MissingVersion> latest =
         firstCreated(named, wanted.stream().sorted(Comparator.reverseOrder()).takeWhile(lacks))
@@ -140,7 +140,7 @@ final class VersionGauges {
   }
 
   /**
-   * Finds a rollback that an absent region has missed, so that it may serve a withdrawn version.
+   * Reports an offline region as behind if it has missed a rollback, because it may still serve the withdrawn version.
    */
   private static Optional<Backlog> missedRollback(ImageVersions named, RegionId region) {
     Optional<Instant> unheard =
@@ -171,7 +171,7 @@ final class VersionGauges {
                 named.latest().map(latest -> new MissingVersion(region, "", latest.id(), since))));
   }
 
-  /** The time of the name's last decision. A decision's sequence number is its epoch second. */
+  /** Returns the time of the image name's last decision, such as a release or rollback. The decision's sequence number doubles as its time in epoch seconds. */
   private static Optional<Instant> lastDecision(ImageVersions named) {
     return NameRecord.of(named.state(), named.id())
         .decided()

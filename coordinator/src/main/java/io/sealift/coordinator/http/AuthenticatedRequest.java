@@ -4,7 +4,7 @@ import io.sealift.coordinator.account.Identity;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 
-/** A request that passed the authentication of its interface. */
+/** An authenticated request to the REST API or to the Alibaba RPC API. */
 public interface AuthenticatedRequest {
   AccountId account();
 

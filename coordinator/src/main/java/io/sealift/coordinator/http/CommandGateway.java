@@ -15,7 +15,7 @@ import java.util.function.Function;
  */
 public record CommandGateway(CommandSender sender, Executor workers) {
   /**
-   * Sends the command. If it is accepted, {@code answer} converts its subject to the response.
+   * Sends the command. If it is accepted, {@code answer} converts the id of the affected object to the response.
    * Otherwise, the stage fails with a {@link RefusedException}.
    */
   public <T> CompletionStage<T> send(
@@ -23,7 +23,7 @@ public record CommandGateway(CommandSender sender, Executor workers) {
     return decide(request, command, outcome -> answer.apply(subject(outcome)));
   }
 
-  /** Like {@link #send}, but {@code answer} gets the whole outcome, and not only its subject. */
+  /** Sends the command to the engine. If it is accepted, {@code answer} converts the whole {@link CommandOutcome} to the response. Otherwise, the stage fails with a {@link RefusedException}. */
   public <T> CompletionStage<T> decide(
       AuthenticatedRequest request, Command command, Function<CommandOutcome, T> answer) {
     return sender

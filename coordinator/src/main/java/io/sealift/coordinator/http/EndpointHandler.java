@@ -97,7 +97,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     return pipeline
         .body(exchange, length -> {})
         .thenComposeAsync(body -> admitted(request, sender, body), request.workers())
-        // The nonce log may answer on its own thread, which must not do the work of endpoints.
+        // Switch back to a worker thread, because the replay check may complete on a Kafka thread.
         .thenComposeAsync(
             admitted ->
                 answer(call(admitted, request, path, query), endpoint)
@@ -147,7 +147,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
     if (sender.authentication().isEmpty()) {
       return CompletableFuture.completedFuture(new AdmittedRequest(sender, body));
     }
-    // With a request token, repeating the request changes nothing.
+    // Reads and requests with an idempotency token are harmless to replay, so they need not wait for the cluster-wide replay check.
     ReplayEffect effect =
         request.head().isLook() || fields.has(REQUEST_TOKEN)
             ? ReplayEffect.NONE
@@ -157,7 +157,7 @@ record EndpointHandler(RequestPipeline pipeline, RestAuthenticator authenticator
         .thenApply(authentication -> new AdmittedRequest(sender, body));
   }
 
-  // A malformed body has no fields here. The endpoint itself refuses it later.
+  // Parses the body as JSON. Returns a missing node for a malformed body, which the endpoint refuses later.
   private static JsonNode fields(byte[] body) {
     try {
       return StrictJson.mapper().readTree(body);

@@ -13,7 +13,7 @@ import java.util.Map;
  * A request in progress.
  *
  * @param context the event loop of the request and its response
- * @param requestId the id that errors contain
+ * @param requestId identifies the request in error responses and logs
  * @param trace the trace that the request belongs to
  */
 public record HttpExchange(
@@ -22,7 +22,7 @@ public record HttpExchange(
     return String.valueOf(request.remoteAddress().hostAddress());
   }
 
-  /** Returns the headers in lower case. Repeated ones are left out: only one value was signed. */
+  /** Returns the request headers by lower-case name. Omits repeated headers, because the signature covers only one value. */
   public Map<String, String> headers() {
     MultiMap all = request.headers();
     Map<String, String> single = new HashMap<>();

@@ -11,15 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A valid request head. It is checked before any of the body is read. */
+/** A validated request line with its headers. They are checked before any of the body is read. */
 public record RequestHead(SignedRequest signed, QueryString query) {
   private static final Pattern LENGTH = Pattern.compile("[0-9]{1,10}");
 
-  /** The format of the bodies that an interface accepts. */
+  /** The format of the bodies that an API accepts. */
   public enum BodyFormat {
     /** A JSON body, which requires a Content-Length header. */
     JSON("application/json"),
-    /** The official clients send even an empty body in chunks, so its length may be unknown. */
+    /** A URL-encoded form. It needs no Content-Length, because Alibaba's SDKs send even an empty body in chunks. */
     FORM("application/x-www-form-urlencoded");
 
     private final String mediaType;

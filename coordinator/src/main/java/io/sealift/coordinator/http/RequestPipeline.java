@@ -34,8 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the requests of every interface in the same steps: head, signature, body, work, audit,
- * response. Slow work and work that takes locks runs on the workers. Requests and responses are
+ * Handles REST and RPC requests in the same steps: validate the headers, verify the signature, read the body, run the endpoint, write the audit record, and respond. Slow work and work that takes locks runs on the workers. Requests and responses are
  * used only on their event loop.
  */
 public final class RequestPipeline {
@@ -69,16 +68,16 @@ public final class RequestPipeline {
     this.writer = new ResponseWriter(services.workers(), services.maxEventStreams());
   }
 
-  /** An error in the format of an interface, with its code for the audit log. */
+  /** An error response in the format of the REST or the RPC API, with its code for the audit log. */
   public record ErrorResponse(String code, Response response) {}
 
-  /** Converts a failure to an error of an interface. */
+  /** Converts a failure to an error response in the format of the REST or the RPC API. */
   @FunctionalInterface
   public interface ErrorMapper {
     ErrorResponse of(@Nullable Throwable failure);
   }
 
-  /** The steps of a request. They run on the given workers. */
+  /** Authenticates and executes one request on the given executor, and produces its response. */
   @FunctionalInterface
   public interface RequestProcessor {
     CompletionStage<Response> run(Executor scoped, RequestAudit audit);
@@ -137,7 +136,7 @@ public final class RequestPipeline {
   }
 
   /**
-   * Runs the steps, writes the audit record and then the response.
+   * Processes a request on the worker threads, and writes the audit record and then the response.
    *
    * @param action the action as the audit log names it
    */
@@ -187,7 +186,7 @@ public final class RequestPipeline {
 
   /**
    * Authenticates the caller, names it in the audit record, and checks that its access key allows
-   * the action. An address with many failures no longer gets the reason.
+   * the action. After too many failures from one IP address, the error no longer says why authentication failed.
    *
    * @param check gets the current time; throws to refuse the caller
    * @throws RefusedException with the reason of {@code check}, or with {@code TOO_MANY_REQUESTS},
@@ -251,7 +250,7 @@ public final class RequestPipeline {
     return cause;
   }
 
-  /** Returns the refusal for a failure. Logs the failure if it is a defect. */
+  /** Converts an exception to the error that the client gets. Logs unexpected exceptions. */
   public static Refusal refusal(HttpExchange exchange, @Nullable Throwable failure) {
     if (failure instanceof RefusedException refused) {
       return refused.refusal();

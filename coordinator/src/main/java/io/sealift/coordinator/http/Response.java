@@ -20,7 +20,7 @@ public sealed interface Response {
     }
   }
 
-  /** A body as it is sent, with headers in addition to the usual ones. */
+  /** A response with an already serialized body, and with headers in addition to the usual ones. */
   record Raw(int status, String mediaType, Buffer body, Map<String, String> headers)
       implements Response {}
 
@@ -32,7 +32,7 @@ public sealed interface Response {
    */
   record Events(AccountId account, Supplier<Optional<Event>> source) implements Response {}
 
-  /** The current state as an event with a JSON object. */
+  /** One server-sent event. Its {@code data} is sent as JSON. */
   record Event(String name, Object data, StreamPosition position) {}
 
   /** Whether more events follow. */

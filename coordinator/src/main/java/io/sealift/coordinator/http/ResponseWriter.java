@@ -22,8 +22,7 @@ final class ResponseWriter {
   }
 
   /**
-   * Reserves one of the event streams, and returns whether there was one for the account. The
-   * stream must then be written, even if the client is gone. Safe for use by many threads.
+   * Reserves capacity for a server-sent event stream, or returns false if the account may open no more. After a success, the caller must call {@link #write} even if the client has disconnected, so that the capacity is released. Safe for use by many threads.
    */
   boolean reserveStream(AccountId account) {
     return eventStreams.tryAcquire(account);
@@ -56,7 +55,7 @@ final class ResponseWriter {
     if (request.isEnded()) {
       ConnectionGuard.connectionOf(request).responseSent();
     } else {
-      // Reads the rest of the request for a moment, so that the client can read the response.
+      // Lingering close: drain the unread request briefly, so that no TCP reset discards the response.
       ConnectionGuard.connectionOf(request).closeSoon();
       request.resume();
     }

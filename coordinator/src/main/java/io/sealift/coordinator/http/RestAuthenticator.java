@@ -41,7 +41,7 @@ record RestAuthenticator(
   enum Access {
     SIGNED,
     SIGNED_BY_ANYBODY,
-    /** Callers who send an access key or a link in the body. */
+    /** Callers who send an access key or a sign-in link's token in the body. */
     SIGN_IN,
     OPEN
   }
@@ -49,7 +49,7 @@ record RestAuthenticator(
   /**
    * The sender of a request.
    *
-   * @param authorization the accepted header; empty for a session
+   * @param authorization the verified {@code Authorization} header; empty for a session
    */
   record Caller(
       Optional<Authentication> authentication,
@@ -63,7 +63,7 @@ record RestAuthenticator(
   }
 
   /**
-   * The body of a sign-in request: an access key, or the token of a link.
+   * The body of a sign-in request: an access key, or the token of a one-time sign-in link.
    *
    * @param linkToken from {@code POST /v1/sign-in-links}
    */
@@ -106,7 +106,7 @@ record RestAuthenticator(
   }
 
   /**
-   * Authenticates by signature. A refusal also names the host, because the signature covers it, and
+   * Authenticates by signature. An error also quotes the {@code Host} header, because the signature covers that header, and
    * a proxy that rewrites it makes a correct key look wrong.
    */
   private Authentication ofSignature(RequestHead head, Instant now) {

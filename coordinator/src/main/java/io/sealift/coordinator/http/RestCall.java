@@ -55,7 +55,7 @@ public record RestCall(
     return services.clock().instant();
   }
 
-  /** Computes a result from the cluster's state. The rules of {@link ClusterView#read} apply. */
+  /** Computes a result from the cluster's state. The function runs under the lock of {@link ClusterView#read}, so it must be fast. */
   public <T> T read(Function<ClusterState, T> question) {
     return services.view().read(question);
   }
@@ -68,7 +68,7 @@ public record RestCall(
     return services.commands().send(this, command, answer);
   }
 
-  /** False for a key with a scope, even in an administrator's account. */
+  /** Whether the caller has the administrator role. False for an access key with a scope, even in an administrator's account. */
   public boolean isAdministrator() {
     return identity.role() == AccountRole.ADMINISTRATOR;
   }

@@ -68,18 +68,18 @@ public final class Routes {
             ids);
   }
 
-  /** Adds a signed GET. Its query parameters are the components of these records. */
+  /** Adds an authenticated GET endpoint. The components of the {@code query} record classes name its query parameters. */
   public Routes get(
       ApiRoute<?, ?> route, Function<RestCall, Response> endpoint, Class<?>... query) {
     return getLater(route, atOnce(endpoint), query);
   }
 
-  /** Adds a signed GET that may wait for its answer without a thread. */
+  /** Adds an authenticated GET endpoint that responds asynchronously. */
   public Routes getLater(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
     return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
 
-  /** Adds a signed DELETE. Its query parameters are the components of these records. */
+  /** Adds an authenticated DELETE endpoint. The components of the {@code query} record classes name its query parameters. */
   public Routes delete(ApiRoute<?, ?> route, RouteHandler endpoint, Class<?>... query) {
     return add(route, Access.SIGNED, 0, parameters(query), endpoint);
   }
@@ -106,18 +106,18 @@ public final class Routes {
     return add(route, Access.SIGNED, maxBodyBytes, Set.of(), endpoint);
   }
 
-  /** Refuses every request below a path. The path is no part of the API or of its document. */
+  /** Refuses every request below a path. The path does not appear in the OpenAPI document. */
   public Routes refuse(String path, Refusal refusal) {
     router.route(path).handler(routing -> endpoints.refuse(routing.request(), refusal));
     return this;
   }
 
-  /** Adds a signed POST that viewers may send too: it changes at most their own access. */
+  /** Adds an authenticated POST endpoint that read-only callers (viewers) may use too. */
   public Routes forViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.SIGNED_BY_ANYBODY, MAX_BODY_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds a signed DELETE for something that a viewer owns. */
+  /** Adds an authenticated DELETE endpoint that read-only callers (viewers) may use too, for example to end their session. */
   public Routes deleteForViewersToo(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.SIGNED_BY_ANYBODY, 0, Set.of(), endpoint);
   }
@@ -127,7 +127,7 @@ public final class Routes {
     return add(route, Access.SIGN_IN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
 
-  /** Adds a POST. Its endpoint authenticates the caller by the body. */
+  /** Adds a POST endpoint that needs no signature. Its handler must authenticate the caller from the request body. */
   public Routes openPost(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.OPEN, MAX_SIGN_IN_BYTES, Set.of(), endpoint);
   }
@@ -136,7 +136,7 @@ public final class Routes {
     return openLater(route, atOnce(endpoint));
   }
 
-  /** Like {@link #open}, for an endpoint that may answer later. */
+  /** Adds an endpoint that needs no authentication, takes no body, and responds asynchronously. */
   public Routes openLater(ApiRoute<?, ?> route, RouteHandler endpoint) {
     return add(route, Access.OPEN, 0, Set.of(), endpoint);
   }

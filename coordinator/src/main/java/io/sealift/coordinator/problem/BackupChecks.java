@@ -16,7 +16,8 @@ final class BackupChecks {
 
   private BackupChecks() {}
 
-  /** Adds the problems. An unsent backup of the head office waits for one of the branches. */
+  /** Adds the problems of backups and of the recovery key to {@code found}. 
+ * @param branches the remote sites that could receive the head office's backup; their outages can explain why it is unsent */
   static void check(BackupApi.BackupsJson backups, List<RegionId> branches, List<Finding> found) {
     for (MachineBackupJson machine : backups.machines()) {
 
@@ -69,7 +70,7 @@ final class BackupChecks {
   }
 
   /**
-   * Matches the site's findings with these codes or about its keys, as its backup is its key ring.
+   * Matches the problems at the machine's site that can explain a backup problem: those with the given codes, and unavailable or missing keys.
    */
   private static Predicate<Finding> atItsSite(MachineBackupJson machine, ProblemCode... codes) {
     return machine
@@ -84,8 +85,7 @@ final class BackupChecks {
   }
 
   /**
-   * Reports unsent, local or disabled backups once for the cluster, because a region is in these
-   * states only when the head office is.
+   * Reports one cluster-wide problem if the head office's backups are unsent, stored on only one machine, or disabled. Regions only inherit these states, so they get no separate problem.
    */
   private static Optional<Finding> ofCluster(
       MachineBackupJson headOffice, List<RegionId> branches) {

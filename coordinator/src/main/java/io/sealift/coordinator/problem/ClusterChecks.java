@@ -28,8 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The problems of links, restores, certificates and clocks. Only administrators see them, except
- * closed links.
+ * The problems of links, restores, certificates and clocks. Only administrators see them, except for links that block a user's copy.
  */
 final class ClusterChecks {
   private static final String CLUSTER = "cluster";
@@ -41,7 +40,7 @@ final class ClusterChecks {
 
   static void clocks(ClusterState state, LiveAgents agents, Instant now, List<Finding> found) {
     Duration jump = ClockReading.of(state).map(ClockReading::jump).orElse(Duration.ZERO);
-    // A stop of the cluster looks like a jump ahead, and stops of less than a day are usual.
+    // Downtime looks like a forward jump of the clock. So report a forward jump of less than a day only if it happened while this process was running.
     boolean wasSeen = isLarge(Duration.between(STEADY.instant(), now));
     if (isLarge(jump) && (wasSeen || jump.isNegative() || jump.toDays() > 0)) {
       String message =
@@ -64,7 +63,7 @@ final class ClusterChecks {
                       ProblemCode.CLOCK_WRONG, region, "The clock of %s differs".formatted(region))
                   .detail(message)
                   .in(region)
-                  // The coordinator's jump explains the skew only if the two cancel out.
+                  // Blame the agent's clock skew on a jump of the coordinator's clock only if the jump accounts for that skew.
                   .causedBy(
                       isLarge(error.plus(jump))
                           ? RootCauses.NONE
@@ -207,7 +206,7 @@ final class ClusterChecks {
   private record ClosedLink(RegionId source, RegionId target, String why) {}
 
   /**
-   * A closed link is a problem only while a copy waits for it: a site behind NAT is always closed.
+   * Reports links on which the target region cannot reach the source, but only while a copy waits for them. An unreachable site is otherwise normal, for example behind NAT.
    */
   static void links(ClusterState state, RegionReader regions, Instant now, List<Finding> found) {
     Map<ClosedLink, Set<AccountId>> waiting = new LinkedHashMap<>();
@@ -220,7 +219,7 @@ final class ClusterChecks {
                       .links()
                       .whyClosed(source, copy.region(), now)
                       .map(why -> new ClosedLink(source, copy.region(), why)))
-          // Blocks may arrive although the last probe has failed.
+          // Skip copies that make progress although the last connectivity probe failed.
           .filter(link -> regions.progress().of(state, copy, now).bytesPerSecond().isEmpty())
           .ifPresent(
               link -> waiting.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
@@ -231,7 +230,7 @@ final class ClusterChecks {
                 closedLink(link, owners, regions.agents().links().isOpen(link.source(), now))));
   }
 
-  /** Describes a closed link. Suggests a hub only if some region can reach the source. */
+  /** Creates the problem for a link on which the target cannot reach the source. Suggests a hub only if some region can reach the source. */
   private static Finding closedLink(ClosedLink link, Set<AccountId> owners, boolean isReached) {
     String message =
         "Copies wait, because %s. Open that port or repair the path, or %s."

@@ -11,11 +11,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Whether this coordinator and its Kafka work. Every caller sees these problems. Thread-safe. */
+/** Tracks whether this coordinator and Kafka work, and reports outages as problems that all users see. Thread-safe. */
 public final class CoordinatorHealth {
   /**
-   * How long the coordinator may be not ready without a problem. A failover or a new region takes
-   * less time.
+   * The grace period before a coordinator that is not ready is reported as a problem. It is long enough for a failover, or for adding a region.
    */
   private static final Duration DISTURBANCE = Duration.ofSeconds(30);
 
@@ -45,7 +44,7 @@ public final class CoordinatorHealth {
     return failure.get().or(kafka::problem);
   }
 
-  /** Wraps a sender. Each of its failures makes the coordinator not ready for some seconds. */
+  /** Wraps a command sender, so that each failure to get the engine's answer marks the coordinator as not ready for some seconds. */
   public CommandSender watching(CommandSender sender) {
     return (account, trace, command, accessKeyId) ->
         sender

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * A problem as a check reports it, with the callers that may see it. Unless the check says
- * otherwise, it needs a person, and only administrators see it. Guarded by its {@link
+ * otherwise, its severity is {@code NEEDS_PERSON}, and only administrators see it. Guarded by its {@link
  * ProblemMonitor}.
  */
 final class Finding {
@@ -43,8 +43,9 @@ final class Finding {
   private Optional<String> image = Optional.empty();
 
   /**
-   * The subject must stay the same while the problem lasts. The message may change. Clients append
-   * "since 08:50" to it, so it describes a state, and has no quotation.
+   * Creates a finding. 
+ * @param subject identifies the affected object; it must stay the same while the problem lasts 
+ * @param message the headline, which must not quote untrusted text. It must describe a state, because clients append a phrase like "since 08:50"
    */
   Finding(ProblemCode code, Object subject, String message) {
     this.code = code;
@@ -73,7 +74,7 @@ final class Finding {
     return this;
   }
 
-  /** Adds a part, such as one of the regions that a release waits for, and its possible causes. */
+  /** Declares which other findings can explain this problem. Call it once per independent aspect, such as each region that a release waits for. The problem is listed under its causes only if every aspect has one. */
   Finding causedBy(Predicate<Finding> causes) {
     parts.add(causes);
     return this;
@@ -92,7 +93,7 @@ final class Finding {
   }
 
   /**
-   * Marks this finding as cutting off the agents of its region, or all agents if it has no region.
+   * Marks this problem as a reason for agents to be offline: the agents of its region, or all agents if it has no region.
    */
   Finding cuttingOff() {
     cutsOff = true;
@@ -123,8 +124,7 @@ final class Finding {
   }
 
   /**
-   * Fixes the start time, for a later stage of a problem, such as a certificate that has now
-   * expired.
+   * Sets the problem's start time, and ignores later calls of {@link #since(Instant)}. Used when a problem enters a new stage, as when an expiring certificate expires.
    */
   Finding exactlySince(Instant time) {
     since = time;
@@ -157,14 +157,13 @@ final class Finding {
   }
 
   boolean isShownTo(Identity caller) {
-    // Problems of an account name its versions and jobs, which a seed key must not learn.
+    // Hide an account's problems from access keys with the seed scope, because the texts reveal versions and jobs.
     return caller.role() == AccountRole.ADMINISTRATOR
         || (audience.test(caller) && !(caller.onlySeeds() && owner.isPresent()));
   }
 
   /**
-   * Returns the problem as this caller sees it. It is at least as urgent as its consequences, which
-   * are sorted by urgency.
+   * Returns the problem as this caller sees it. The problems that it causes are listed below it, the most urgent first, and can raise its severity.
    */
   Problem seenBy(Identity caller, List<Finding> consequences) {
     String headline = HeadlineShortener.fitted(message);

@@ -2,7 +2,7 @@ package io.sealift.coordinator.problem;
 
 import io.sealift.protocol.api.Problem;
 
-/** Makes the message of a problem fit into its first line, however long its names are. */
+/** Shortens a problem's message to the length limit for headlines, by abbreviating long names in it. */
 final class HeadlineShortener {
   private HeadlineShortener() {}
 

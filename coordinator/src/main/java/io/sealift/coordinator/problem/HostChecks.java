@@ -24,16 +24,15 @@ import java.util.stream.Collectors;
 
 /** The problems of hosts that follow an image. Guarded by its {@link ProblemMonitor}. */
 final class HostChecks {
-  /** How long a host may lag: enough for its next pass, its export and the platform's import. */
+  /** How long a host may lack the latest version before that is a problem. It allows for the host's next poll, the download, and the import into its hypervisor. */
   private static final Duration ALLOWED = Duration.ofHours(1);
 
   /**
-   * Since when each host is behind, by its key and version, in {@code EngineTime}. A restart of the
-   * coordinator only delays a problem.
+   * When each host was first seen to lack the latest version, in {@code EngineTime}. The map key is the host's journal key plus its version. The map is not saved, so a restart only delays the report.
    */
   private Map<String, Instant> behindSince = Map.of();
 
-  /** Adds one problem for each kind, account and image, so that thirty hosts fill no page. */
+  /** Adds the hosts' problems to {@code found}. Hosts are grouped by kind of problem, account and image name, to keep the list short. */
   void check(ClusterState state, List<Finding> found) {
     Map<List<Object>, List<FollowingHost>> unknown = new LinkedHashMap<>();
     Map<String, Instant> behind = new HashMap<>();
@@ -48,7 +47,7 @@ final class HostChecks {
       FollowerState now = FollowerStates.lastKnownState(state, host);
       RegionId region = host.report().region();
       boolean isAbsent = RegionAbsence.of(state, region).isPresent();
-      // A host's time stops while its site is absent, so an absence starts or ends no problem.
+      // While the site is offline, judge the host as of the moment the site went offline, so that the outage neither starts nor ends a host's problem.
       Instant time = host.knownUntil(state);
       boolean isLate =
           host.report().error().isPresent() && !(isAbsent && host.heardAt().isAfter(time));
@@ -175,7 +174,7 @@ final class HostChecks {
                   subject,
                   "%s has no report from %s".formatted(image, briefly(hosts)))
               .detail(message.formatted(who, image))
-              // An unconfirmed restore explains the silence: it suspends the hosts' access keys.
+              // Hosts cannot report during an unconfirmed restore, which suspends their access keys.
               .causedBy(
                   Restore.isUnconfirmed(state)
                       ? RootCauses.any(ProblemCode.RESTORE_UNCONFIRMED)
@@ -208,7 +207,7 @@ final class HostChecks {
         finding.causedBy(
             RootCauses.in(region, ProblemCode.STORE_UNAVAILABLE, ProblemCode.KEYS_UNAVAILABLE));
       }
-      // Only a warning if no host is behind: they fail, but have missed no version yet.
+      // Downgrade to a warning if the hosts report errors but none of them lacks the latest version.
       finding = lacking.isPresent() ? finding : finding.warning();
     }
     return forTheirAccount(finding, hosts);

@@ -63,7 +63,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
     return isBeingRepaired ? finding.warning() : finding;
   }
 
-  /** Lists one problem for each owner and accused region. */
+  /** Reports regions from which readers got bytes that do not match the digest, with one problem per region and image owner. */
   void faultySources(List<Finding> found) {
     Map<String, List<DigestMismatch>> groups = new TreeMap<>();
     for (DigestMismatch report : state.all(DigestMismatch.class, DigestMismatch.KIND)) {
@@ -90,7 +90,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
             .distinct()
             .flatMap(id -> state.image(id).stream())
             .toList();
-    // The owner must not learn the access keys of other accounts.
+    // Name reporters from other accounts only by account, so that the image's owner does not learn their access keys.
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
@@ -112,7 +112,7 @@ record ImageChecks(ClusterState state, BiPredicate<RegionId, RegionId> isLinkClo
               "--region",
               region));
     }
-    // Confirmed damage is a separate problem. Another account must not be able to raise an alarm.
+    // Only warn if the disks are already marked as damaged, which is reported separately, or if only other accounts have reported wrong bytes, because they must not be able to raise an alarm.
     boolean needsPerson =
         disks.stream().anyMatch(disk -> disk.status() == Snapshot.Status.AVAILABLE)
             && reports.stream().anyMatch(report -> report.reporter().account().equals(owner));

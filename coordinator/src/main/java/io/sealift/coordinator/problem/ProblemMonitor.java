@@ -66,7 +66,7 @@ public final class ProblemMonitor implements AutoCloseable {
     timer.repeat(INTERVAL, INTERVAL, round);
   }
 
-  /** Returns the problems that the caller may see. Those that need a person are first. */
+  /** Returns the problems that the caller may see. Problems that need manual action come before warnings. */
   public synchronized List<Problem> seenBy(Identity caller) {
     List<Finding> visible = check().stream().filter(finding -> finding.isShownTo(caller)).toList();
     return RootCauses.fold(visible, caller).stream()

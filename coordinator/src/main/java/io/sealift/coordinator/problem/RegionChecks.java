@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The problems of a region's agents, store and keys. Every caller that may use it sees them. */
+/** The problems of a region's agents, store and keys. They are visible to every caller that may use the region. */
 record RegionChecks(
     ClusterState state, RegionJson region, boolean isAtHeadOffice, List<Finding> found) {
   /** A store is nearly full below this free fraction, as in the alert SealiftStoreNearlyFull. */
@@ -35,7 +35,7 @@ record RegionChecks(
   /** Extra advice for trial clusters, which have no command that starts a single agent. */
   private static final String IN_A_TRIAL = " In a trial, restart 'up' for that.";
 
-  /** How long a site may lag without a problem. A change reaches a connected site sooner. */
+  /** The grace period before a site with an outdated view is reported as behind. Changes normally reach a connected site sooner. */
   private static final Duration PROPAGATION = Duration.ofSeconds(10);
 
   void run(LiveAgents agents, Instant now) {
@@ -47,7 +47,7 @@ record RegionChecks(
       agents.needsUpgrade(region.region(), now).ifPresentOrElse(this::tooNew, this::noAgent);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::cloned);
-    // Pending key withdrawals also count as lag. The view lacks them until the site's ring changes.
+    // Also count the site as behind while a request to disable one of its keys is pending. The view shows such a change only after the site has updated its key ring.
     Optional<ViewSyncTracker.SiteLag> lag =
         Stream.concat(
                 agents.views().behind(region.region(), now).stream(),
@@ -264,7 +264,7 @@ record RegionChecks(
     return finding;
   }
 
-  /** The recovery key must never reach a branch, so only the head office's machine may restore. */
+  /** Suggests how to restore the region's key ring: directly if the region runs at the head office, and otherwise by joining again, because the recovery key must never reach a remote site. */
   private Remedy restore() {
     return isAtHeadOffice
         ? Remedy.restore("to restore it on the head office's machine")

@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Groups findings under their root causes, so that one cause shows as one problem. Each check says
- * which findings would explain its own. A finding becomes a consequence only if all its parts are
- * explained, so an offline site never hides a second reason.
+ * Groups findings under their root causes, so that one cause shows as one problem. Each finding declares its possible causes with {@link Finding#causedBy}. It is listed under them only if they explain it completely, so an offline site never hides a second reason.
  */
 final class RootCauses {
   /** Matches no finding. It marks a part of a problem that no other finding can explain. */
@@ -23,7 +21,7 @@ final class RootCauses {
 
   private RootCauses() {}
 
-  /** Matches the findings with these codes, wherever they are. */
+  /** Matches the findings with these codes, in any region. */
   static Predicate<Finding> any(ProblemCode... codes) {
     return finding -> List.of(codes).contains(finding.code);
   }
@@ -45,9 +43,9 @@ final class RootCauses {
   }
 
   /**
-   * Returns the causes, each with its consequences.
+   * Groups the findings into one problem per root cause, which lists the findings that it causes.
    *
-   * @param visible only what the caller may see, so that a hidden cause hides no consequence
+   * @param visible the findings that the caller may see. They are filtered before grouping, so that none disappears under a cause that the caller may not see
    */
   static List<Problem> fold(List<Finding> visible, Identity caller) {
     Map<Finding, List<Finding>> byCause = new HashMap<>();

@@ -31,12 +31,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The problems of an account's rules and releases. Other accounts do not see them. */
+/** The problems of an account's replication rules and releases. Other accounts do not see them. */
 record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, Instant now) {
   private static final int MOST_REASONS = 3;
 
   /**
-   * Names the newest version that needs a user, a release that is held up, and an unsigned version.
+   * Returns the problems of one replication rule, or empty if it has none: the newest version that cannot be copied without manual action, a blocked release, and a missing signature.
    */
   Optional<List<Finding>> check(ImageVersions named, RetainedVersions kept) {
     ReplicationPlanner copies =
@@ -124,8 +124,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
   }
 
   /**
-   * Describes a rule that needs a user. An offline site is never its cause, because the rule stays
-   * stuck when the site returns.
+   * Creates the problem for a replication rule that is stuck until a user acts. It is never attributed to an offline site, because the rule stays stuck when the site returns.
    */
   private Finding stuckRule(VersionId version, Map<RegionId, Blocked> stuck, ImageVersions named) {
     Remedy seeAll = Remedy.of("to see all regions", "image list", version.nameId().name());
@@ -180,7 +179,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     ImageNameId nameId = version.nameId();
     String where =
         stuck.size() > 1 ? stuck.size() + " regions" : stuck.keySet().iterator().next().value();
-    // Offline sites come last, because they have their own problems.
+    // List the reasons of offline sites last, because their outages are reported separately.
     String reasons =
         stuck.entrySet().stream()
             .sorted(
@@ -192,7 +191,7 @@ record RuleChecks(ClusterState state, LiveAgents agents, CatalogPolicy policy, I
     return new Finding(code, nameId, "%s %s %s".formatted(version, verb, where))
         .detail(reasons)
         .ownedBy(nameId.account(), Optional.of(nameId.name()))
-        // A push key sees all regions, as it waits for releases. A pull key sees only its own.
+        // Callers who may push see this problem for any region, because they wait for the release. Read-only callers see it only if their scope covers the affected regions.
         .shownTo(
             caller ->
                 caller.account().equals(nameId.account())

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 final class SignatureChecks {
   private SignatureChecks() {}
 
-  /** Returns the name's most urgent signature problem. The name must have a rule. */
+  /** Returns the most urgent signature problem among the versions of an image name. The name must have a replication rule. */
   static Optional<Finding> of(ImageVersions named) {
     ImageNameId id = named.id();
     return refused(named)
@@ -44,7 +44,7 @@ final class SignatureChecks {
       return Optional.empty();
     }
     Version newest = unsigned.get(0);
-    // Detect a replay of an old build. The owner would recognize it, but must not sign it.
+    // Detect a re-import of an older version's content. It may be a downgrade attack, so the owner must not be advised to sign it.
     Optional<Version> repeated =
         named.equalTo(newest).stream()
             .filter(
@@ -83,8 +83,7 @@ final class SignatureChecks {
   }
 
   /**
-   * Reports an unsigned latest version. It was released before the rule had its present keys, and a
-   * rollback may have returned to it.
+   * Reports an unsigned latest version. This happens if the version was released before its replication rule got its current trusted keys.
    */
   private static Optional<Finding> latest(ImageVersions named) {
     return named

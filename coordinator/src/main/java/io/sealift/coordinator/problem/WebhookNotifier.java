@@ -17,8 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Queues the starts and ends of problems for each webhook, and delivers the queues. It sends before
- * it saves, because it must also report that Kafka is down. Confined to one thread.
+ * Queues the starts and ends of problems for each webhook, and delivers the queues. It delivers events before it saves the queues to the journal, because it must also report that Kafka is down. Confined to one thread.
  */
 public final class WebhookNotifier {
   private static final Duration LASTING = Duration.ofMinutes(5);
@@ -56,10 +55,10 @@ public final class WebhookNotifier {
   }
 
   /**
-   * Does one round, and waits for the receivers.
+   * Queues an event for each problem that began or ended, and posts the pending events. Blocks until the webhooks respond or time out.
    *
    * @param hooks empty if this coordinator must not send
-   * @param steady a time that never jumps; {@code now} only dates the events
+   * @param steady the monotonic time, for measuring delays; {@code now} only dates the events
    */
   public void run(List<Webhook> hooks, List<Problem> problems, Instant steady, Instant now) {
     observe(problems, steady);
@@ -89,7 +88,7 @@ public final class WebhookNotifier {
   }
 
   private void observe(List<Problem> problems, Instant steady) {
-    // Announce no ends after a start or an outage, because problems may still be undetected.
+    // For a while after a restart or an outage, announce no problem as ended, because it may just not have been detected again yet.
     if (lastRound.equals(Instant.MIN) || problems.stream().anyMatch(CoordinatorHealth::blinds)) {
       noEndBefore = steady.plus(LASTING);
     }
@@ -100,7 +99,7 @@ public final class WebhookNotifier {
       boolean flaps = old.flaps() || (!goesOn && old.hasLasted());
       sightings.put(key, new ProblemOccurrence(goesOn ? old.first() : steady, steady, flaps));
     }
-    // Keep consequences open, but announce one only if it outlasts its cause by LASTING.
+    // A problem that is listed under its root cause has not ended. Reset its start time, so that it is announced separately only if it outlasts that cause by LASTING.
     problems.stream()
         .flatMap(problem -> problem.consequences().stream())
         .map(one -> one.code() + " " + one.subject())

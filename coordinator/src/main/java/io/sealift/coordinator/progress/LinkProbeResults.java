@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * The last probes of each region. A probe counts only while both of its agents run. Thread-safe.
+ * The latest results of the connectivity probes between regions. A result is valid only while both the probing and the probed agent run. Thread-safe.
  */
 public final class LinkProbeResults {
   private final LiveAgents agents;
@@ -21,7 +21,7 @@ public final class LinkProbeResults {
     this.agents = agents;
   }
 
-  /** Takes every message of an agent, and ignores all but probes. */
+  /** Records the results of the connectivity probes that an agent reports. Ignores other messages. */
   public void onAgentMessage(AgentMessage message) {
     if (message instanceof AgentMessage.LinksProbed probed) {
       reports.put(
@@ -32,7 +32,7 @@ public final class LinkProbeResults {
     }
   }
 
-  /** Whether the target reaches the source; empty if that is unknown. */
+  /** Returns the target region's last connectivity probe of the source region, or empty if there is no valid result. */
   public Optional<LinkProbe> between(RegionId source, RegionId target, Instant now) {
     return Optional.ofNullable(reports.get(target))
         .filter(report -> agents.isAlive(target, now))
@@ -44,7 +44,7 @@ public final class LinkProbeResults {
                         agent -> agent.certificateSha256().equals(probe.certificateSha256())));
   }
 
-  /** Returns one line with the closed address, if the target cannot fetch from the source. */
+  /** Returns an error message with the unreachable address, if the target cannot fetch from the source. */
   public Optional<String> whyClosed(RegionId source, RegionId target, Instant now) {
     return between(source, target, now)
         .flatMap(
@@ -57,7 +57,7 @@ public final class LinkProbeResults {
                                 .formatted(target, source, probe.address(), problem.by(target))));
   }
 
-  /** Whether the region has an agent, and not every probe of it has failed. */
+  /** Whether the region seems reachable: it has a live agent, and either no region has probed it yet or at least one probe has succeeded. */
   public boolean isOpen(RegionId source, Instant now) {
     List<LinkProbe> probes =
         reports.keySet().stream().flatMap(target -> between(source, target, now).stream()).toList();

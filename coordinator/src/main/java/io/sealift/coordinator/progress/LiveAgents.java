@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** The agents that were heard recently, and which of them should answer a roll call. */
 public final class LiveAgents extends AgentRegistry {
   /**
-   * A region is away after this silence, which exceeds a restart of an agent or this coordinator.
+   * How long a region must be silent to count as offline. It is longer than a restart of an agent or of this coordinator.
    */
   private static final Duration ABSENCE = Duration.ofMinutes(1);
 
@@ -64,8 +64,7 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Grants an id that no machine uses, refuses a clone, or gives no answer yet. Needs no journal,
-   * because a region's topic orders its claims and registrations.
+   * Decides a machine's request to use an agent id: grants an unused id, refuses an id that another machine uses, or returns empty if that is not known yet. This needs no journal, because all coordinators read the region's messages in the same order.
    */
   public synchronized Optional<ClaimAnswered> answer(IdClaimed claim, Instant at) {
     Map<String, Claim> known = claims.computeIfAbsent(claim.region(), any -> new HashMap<>());
@@ -78,12 +77,12 @@ public final class LiveAgents extends AgentRegistry {
             || known.values().stream()
                 .anyMatch(
                     other -> other.isGranted && other.message.agentId().equals(name.agentId()));
-    // A refused clone never takes over: the original, with the newer store, may be cut off.
+    // Never grant the id to a machine that was already refused as a clone. The original machine has the newer store, and may only be disconnected.
     boolean isGranted = !isTaken && claim.heldAt().isEmpty();
     if (known.size() < MOST_OF_REGION) {
       known.put(claim.machine(), new Claim(claim, at, isGranted));
     }
-    // A killed agent looks alive for some seconds. Only a running one registers between two claims.
+    // Refuse only if the id's holder has sent a heartbeat since this machine's previous request, because a killed agent still looks alive for some seconds.
     Optional<Endpoint> heldAt =
         find(name)
             .filter(heard -> isTaken && heard.at().isAfter(last.at))
@@ -95,8 +94,7 @@ public final class LiveAgents extends AgentRegistry {
   }
 
   /**
-   * Returns the regions that need a roll call now. A lost call is repeated after the agent's next
-   * registration. Every coordinator calls by itself, because each must know who does not answer.
+   * Returns the regions that need a roll call now. A lost roll call is repeated after the agent's next heartbeat. Every coordinator sends its own roll calls, because each must know which agents do not answer.
    */
   public List<RegionId> dueRollCalls(ClusterState state, Instant now) {
     List<CopyTask> tasks = state.tasks().publishedSince(Instant.MIN);
@@ -125,7 +123,7 @@ public final class LiveAgents extends AgentRegistry {
         || of(region).stream().anyMatch(it -> it.at().isBefore(owned) && it.isAlive(now));
   }
 
-  /** Returns a refused machine that still claims an id. */
+  /** Returns the recent request of a cloned machine that keeps asking for an agent id which another machine uses, if the region has such a clone. */
   public synchronized Optional<IdClaimed> cloneIn(RegionId region, Instant now) {
     return claims.getOrDefault(region, Map.of()).values().stream()
         .filter(claim -> claim.isRecent(now) && claim.message.heldAt().isPresent())
@@ -139,18 +137,18 @@ public final class LiveAgents extends AgentRegistry {
     return last != null && last.plus(ABSENCE).isBefore(now) && !isAlive(region, now);
   }
 
-  /** Empty if this coordinator has heard no agent of the region since its start. */
+  /** Returns when an agent of the region last sent a heartbeat, or empty if none has since this coordinator started. */
   public synchronized Optional<Instant> lastHeard(RegionId region) {
     return Optional.ofNullable(lastHeard.get(region));
   }
 
-  /** Must be called with each region of the journal, so that a removed region has no agents. */
+  /** Applies a region's record from the journal, so that the agents of a removed region or a replaced machine are forgotten. Must be called for every such record. */
   public void follow(Region region, Instant now) {
     if (region.isRemoved()) {
       removed(region.region());
       diagnoses.forget(region.region());
     } else if (region.replacedAt().isPresent()) {
-      // Cap the time at now, because it may come from a clock that was ahead.
+      // Cap the time of the machine's replacement at now, because it may come from a clock that was ahead.
       replaced(region.region(), Collections.min(List.of(region.replacedAt().get(), now)));
     } else {
       added(region.region(), now);
@@ -198,7 +196,7 @@ public final class LiveAgents extends AgentRegistry {
                 .thenComparing(AgentRegistered::agentId, Comparator.reverseOrder()));
   }
 
-  /** Why no live agent of the region can use its store and its keys now. */
+  /** Returns the reason if every live agent of the region has a failing store or key service. Empty if one agent works, or if none is alive. */
   public Optional<String> outage(RegionId region, Instant now) {
     List<Optional<String>> problems =
         aliveIn(region, now).stream().map(LiveAgents::problem).toList();

@@ -67,7 +67,7 @@ public final class ProgressFeed extends AgeAwareHandler {
     try {
       aggregator.accept(codec.decode(record), clock.instant().minus(ageOf(record)));
     } catch (MessageFormatException e) {
-      // The engine reads the same record, and warns.
+      // Skip the malformed record silently: the engine reads it too, and logs a warning.
     }
     sweepSometimes();
   }

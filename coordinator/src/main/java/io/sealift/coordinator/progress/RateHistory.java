@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The number of bytes in each time step since the start. A step takes one second at first. Its
+ * The throughput history of a copy: the bytes transferred in each time step since its start. A step takes one second at first. Its
  * length doubles whenever there would be more than {@value #MOST_STEPS} steps. Not thread-safe.
  */
 final class RateHistory {
@@ -15,7 +15,7 @@ final class RateHistory {
   private long since;
   private long stepSeconds = 1;
 
-  /** Adds bytes to a second since 1970. Seconds before the start count for the first step. */
+  /** Adds bytes to the time bucket that contains this epoch second. A second before the start of the history goes into the first bucket. */
   void add(long second, long bytes) {
     if (steps.isEmpty()) {
       since = second;

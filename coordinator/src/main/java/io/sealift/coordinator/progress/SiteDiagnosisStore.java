@@ -28,8 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * The last diagnosis of each agent. It is also in a file, because Kafka forgets an offline site's
- * after a day. Thread-safe.
+ * Keeps each agent's last diagnosis: its {@code sealift doctor} results and recent log. Diagnoses are also saved in files, because Kafka drops the messages of an offline site after a day. Thread-safe.
  */
 public final class SiteDiagnosisStore {
   /** The limit of diagnoses per region, because a hostile site can invent any number of agents. */
@@ -52,7 +51,7 @@ public final class SiteDiagnosisStore {
     this.agents = agents;
   }
 
-  /** Takes every message of an agent, and ignores all but diagnoses. */
+  /** Stores the diagnostic results and log that an agent reports. Ignores other messages. */
   public void onAgentMessage(AgentMessage message, Instant at) {
     if (message instanceof SiteDiagnosed report && agents.admits(report.region(), at)) {
       known.merge(
@@ -79,7 +78,7 @@ public final class SiteDiagnosisStore {
     unsent.add(region);
   }
 
-  /** Sends each new request once. The topic keeps it for a site that is offline. */
+  /** Sends each pending request for a diagnosis to its site. No retry is needed, because Kafka keeps the request for an offline site. */
   public void sendRequests(BiConsumer<RegionId, ViewMessage> sites) {
     for (RegionId region : List.copyOf(unsent)) {
       unsent.remove(region);
@@ -128,7 +127,7 @@ public final class SiteDiagnosisStore {
    */
   public AutoCloseable persistIn(Path directory) throws IOException {
     for (Path file : Directories.list(directory)) {
-      // The site's next report replaces a damaged file.
+      // Ignore a damaged file, because the site's next report replaces it.
       StateFile.shared(file, RegionDiagnoses.class)
           .readOrEmpty()
           .filter(saved -> !agents.isRemoved(saved.region()))
@@ -142,7 +141,7 @@ public final class SiteDiagnosisStore {
     };
   }
 
-  /** Writes the regions that have changed, and deletes the files of removed ones. */
+  /** Saves the diagnoses that have changed, one file per region, and deletes the files of removed regions. */
   private synchronized void save(Path directory) {
     for (RegionId region : List.copyOf(unsaved)) {
       unsaved.remove(region);

@@ -39,14 +39,14 @@ public final class ViewSyncTracker {
   /** The limit of agents listed for a site, because a host tries them one after another. */
   private static final int LISTED_AGENTS = 8;
 
-  /** An agent counts as gone when the others of its region have outlived it by this time. */
+  /** An agent counts as permanently gone if its last report is this much older than the newest report from its region. */
   private static final Duration GONE = Duration.ofDays(1);
 
   /**
    * A site that may serve an older view.
    *
    * @param reason completes the sentence "the site is behind, because …"
-   * @param since when this coordinator first knew it
+   * @param since when this coordinator first noticed the lag
    */
   public record SiteLag(String reason, Instant since) {}
 
@@ -70,7 +70,7 @@ public final class ViewSyncTracker {
     this.agents = agents;
   }
 
-  /** Takes every message of an agent, and ignores all but reports about views. */
+  /** Records which view an agent reports to have applied. Ignores other messages. */
   public synchronized void onAgentMessage(AgentMessage message, Instant at) {
     if (message instanceof ViewApplied report) {
       Map<AgentId, Report> known =
@@ -88,7 +88,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Records that the site keeps its last view. The reason is empty if it has never had an agent.
+   * Records that the site is sent no new view for now, for example during a restore. {@code reason} is empty if the site has never had an agent.
    */
   public synchronized void keepLastView(RegionId region, Optional<String> reason, Instant now) {
     want(region, Optional.empty(), reason, now);
@@ -104,7 +104,7 @@ public final class ViewSyncTracker {
    * Returns why the site lags, or empty if it has applied all changes that this coordinator knows.
    */
   public synchronized Optional<SiteLag> behind(RegionId region, Instant now) {
-    // If the wanted view itself is stale, a site that has it may still lack a withdrawal.
+    // Also report a lag if this coordinator is late in computing the views, because the site may then lack recent changes although it has the last computed view.
     return behindWanted(region, now)
         .or(
             () ->
@@ -148,8 +148,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Returns the agents that hosts may use, the running ones first. A silent agent still serves its
-   * last view, unless it is gone or another one has its address.
+   * Returns the agents that hosts may use, the running ones first. Includes agents without contact to the head office, because they may still serve hosts, unless they are silent for {@link #GONE} or another agent has taken their address.
    */
   private List<ViewApplied> serving(RegionId region, Instant now) {
     List<Report> newestFirst = new ArrayList<>(reports.getOrDefault(region, Map.of()).values());
@@ -168,7 +167,7 @@ public final class ViewSyncTracker {
     return agents.isAlive(new AgentName(agent.region(), agent.agentId()), now);
   }
 
-  /** Whether a running agent should confirm a view soon. */
+  /** Whether a running agent of the region has not yet confirmed the view that it should serve. */
   public synchronized boolean isAwaited(RegionId region, Instant now) {
     @Nullable DesiredView view = wanted.get(region);
     Map<AgentId, Report> known = reports.getOrDefault(region, Map.of());
@@ -192,7 +191,7 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Whether the site has lagged only briefly. A site that never confirms must not delay every
+   * Whether a request should wait for the site to confirm its view, which it does only if the site fell behind recently. A site that never confirms must not delay every
    * command.
    */
   private synchronized boolean isWorthWaiting(RegionId region, Instant now) {
@@ -229,21 +228,21 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Signals that a publisher will call {@link #completeWaiters}. Until then, {@link #whenApplied}
+   * Signals that the {@code ViewPublisher} is running and will call {@link #completeWaiters}. Until then, {@link #whenApplied}
    * does not wait.
    */
   public synchronized void enableWaiting() {
     isFollowed = true;
   }
 
-  /** Counts the calls of {@link #whenApplied}. */
+  /** Returns how many waiters {@link #whenApplied} has registered. Read it before computing the views, and then pass it to {@link #completeWaiters}. */
   public synchronized long waiterSequence() {
     return questions;
   }
 
   /**
-   * Records that the views were just computed, and completes those of the first {@code asked} calls
-   * of {@link #whenApplied} that no longer wait for a site.
+   * Records that the views were just computed, and completes the futures of {@link #whenApplied} that have no more sites to wait for. 
+ * @param asked the {@link #waiterSequence} from before the computation; later waiters keep waiting
    */
   public void completeWaiters(long asked, Instant now) {
     synchronized (this) {

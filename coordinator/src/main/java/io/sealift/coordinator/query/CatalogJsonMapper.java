@@ -40,7 +40,8 @@ public final class CatalogJsonMapper {
 
   public static KeyJson key(ClusterState state, RegionKey known) {
     KeyDescription key = known.description();
-    // The description of a region's own key is its reference.
+    // A region's built-in keys have their reference as their description, which tells the service
+    // key from the default key.
     KeyReference reference =
         !known.isOfRegion()
             ? KeyReference.of(key.keyId())
@@ -149,7 +150,10 @@ public final class CatalogJsonMapper {
         lines);
   }
 
-  /** Returns all shares within a name. Only its owner sees them. */
+  /**
+   * Returns the shares of an image name, of its versions and of its images. The list is empty
+   * unless the viewer owns the name.
+   */
   static List<ShareJson> shares(ImageVersions named) {
     if (!named.viewer().equals(named.id().account())) {
       return List.of();
@@ -184,9 +188,9 @@ public final class CatalogJsonMapper {
   }
 
   /**
-   * Describes signatures. Empty if there are none.
+   * Converts publishers' signatures to their JSON form. Empty if there are none.
    *
-   * @param rule gives the keys their names
+   * @param rule the replication rule, which supplies the display names of the signing keys
    */
   static Optional<List<SignatureJson>> signatures(
       Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {

@@ -42,8 +42,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads images, snapshots, keys and operations for a user. Objects of other accounts are not found,
- * except images that are shared with the user. Safe for use by many threads, each inside a read of
- * the view.
+ * except images that are shared with the user. Thread-safe if called within {@link
+ * ClusterView#read}.
  */
 public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   /** Returns the matching images that the account owns or that are shared with it. */
@@ -202,8 +202,9 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   }
 
   /**
-   * Shows an available image as unreachable while its region has no agent. The journal lacks this
-   * status, so work with the image is still accepted, and waits.
+   * Returns the status {@code UNREACHABLE} for an available image while its region has no agent.
+   * This status is only for display: requests that use the image are still accepted, and wait for
+   * an agent.
    */
   private Optional<UnusableReason> withoutAgent(Image image, Instant now) {
     return image.status() == ImageStatus.AVAILABLE && agents.isAway(image.region(), now)
@@ -226,8 +227,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     if (image.source().isPresent()) {
       return ImageJson.Origin.COPY;
     }
-    // An imported image is as old as its snapshots. One that a user creates from snapshots is
-    // younger.
+    // Tell the origins apart by creation time: an import creates the image together with its
+    // snapshots, while an image made from existing snapshots is newer than they are.
     return image
         .disks(state)
         .filter(snapshot -> snapshot.source().isEmpty())

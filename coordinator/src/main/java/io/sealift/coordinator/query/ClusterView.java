@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This coordinator's copy of the cluster state. It is built from the journal, so it shows only
- * durable changes, and only whole transactions. Safe for use by many threads. Only one thread reads
- * at a time, because reading pending work builds its index.
+ * durable changes, and only whole transactions. Safe for use by many threads. Reads are serialized,
+ * because some indexes are built lazily during a read.
  */
 public final class ClusterView {
   private final ClusterState state = new ClusterState();
@@ -25,14 +25,18 @@ public final class ClusterView {
   }
 
   /**
-   * Present while the view lacks records that need a newer release. Such a record may limit a
-   * right, and its entity must not count as deleted.
+   * Returns why this copy of the state is incomplete: it lacks journal records that only a newer
+   * release can read. Such a record may restrict an access right, and a missing entity must not be
+   * treated as deleted.
    */
   public Optional<String> incomplete() {
     return incomplete;
   }
 
-  /** Marks the view as outdated while it may contain entities that were deleted long ago. */
+  /**
+   * Sets whether this copy of the state is outdated. After a long disconnection it may still
+   * contain deleted entities, until the journal has been read again.
+   */
   public void outdated(boolean is) {
     isOutdated = is;
   }
@@ -54,7 +58,10 @@ public final class ClusterView {
     return question.apply(state);
   }
 
-  /** Passes the state to a visitor. The rules of {@link #read} apply. */
+  /**
+   * Passes the state to a visitor while holding the lock. The visitor must be fast, and must not
+   * keep references to the state.
+   */
   public synchronized void visit(Consumer<ClusterState> visitor) {
     visitor.accept(state);
   }

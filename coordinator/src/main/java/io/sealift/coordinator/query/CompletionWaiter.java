@@ -43,12 +43,16 @@ public final class CompletionWaiter {
         waiting.computeIfAbsent(
             id,
             unseen -> new CompletableFuture<Entity>().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS));
-    // Looks up the job after the registration, so that an end between the two steps is not missed.
+    // Check the current state only after registering the future, so that a job which ends between
+    // the two steps is not missed.
     view.read(state -> state.find(kind + id)).ifPresent(this::seen);
     return end.whenComplete((entity, problem) -> waiting.remove(id, end));
   }
 
-  /** Must be called for each entity that the view has read from the journal. */
+  /**
+   * Completes the waiting future if the entity is a job or operation that has ended. Must be called
+   * for each entity that is read from the journal.
+   */
   public void seen(Entity entity) {
     if (entity instanceof Operation operation && operation.state() != OperationState.RUNNING) {
       complete(operation.operationId(), entity);

@@ -19,7 +19,8 @@ import java.util.function.ToLongFunction;
 /**
  * Estimates how much a copy transfers and how long it takes, based on the last 20 copies of the
  * account to the same region. Copies from other source regions count only if there are none from
- * the same one. Copies that used an older version of the image are compared with each other.
+ * the same one. Incremental copies, which reuse an older version, are compared only with other
+ * incremental copies.
  */
 public final class CopyEstimator {
   private static final int LAST = 20;
@@ -32,11 +33,12 @@ public final class CopyEstimator {
   private final List<TargetCopy> similar;
 
   /**
-   * Reads the earlier copies.
+   * Creates an estimator from the account's finished copies to the target region.
    *
    * @param source the source region of the copy to estimate
    * @param region its target region
-   * @param named the versions of its image. Copies of other images say only how fast the link is
+   * @param named the name of the image to copy. Copies of other names are used only to estimate the
+   *     link's speed
    * @param usesOlderVersion whether the region has an older version of the image to copy
    */
   public CopyEstimator(
@@ -84,8 +86,8 @@ public final class CopyEstimator {
   }
 
   /**
-   * Returns how many bytes a copy of this many plain bytes transfers. The similar copies together
-   * transferred the same share. Empty if there are none.
+   * Estimates the network bytes for a copy of this many plain bytes, from the ratio of transferred
+   * to plain bytes in similar earlier copies. Empty if there are no such copies.
    */
   public Optional<Long> transferredFor(long bytes) {
     double transferred = similar.stream().mapToDouble(CopyEstimator::transferred).sum();
@@ -101,7 +103,7 @@ public final class CopyEstimator {
    * there is no earlier copy.
    */
   public Optional<Long> secondsFor(long bytes) {
-    // Without similar copies, the others still show how fast the link is.
+    // If there is no similar earlier copy, estimate from the link speed that other copies reached.
     return similar.isEmpty()
         ? secondsToTransfer(bytes)
         : seconds(bytes, fastest(similar, TargetCopy::bytesTotal));
@@ -120,7 +122,7 @@ public final class CopyEstimator {
     return ((TargetState.Available) copy.state()).transferredBytes();
   }
 
-  /** In bytes per millisecond; 0 if there is no copy. */
+  /** Returns the highest speed among the copies, in bytes per millisecond; 0 for an empty list. */
   private static double fastest(List<TargetCopy> copies, ToLongFunction<TargetCopy> bytes) {
     return copies.stream()
         .mapToDouble(

@@ -14,7 +14,10 @@ import java.util.Optional;
 public final class FailureAdvice {
   private FailureAdvice() {}
 
-  /** Explains a failed target. Proposes no retry that would be refused. */
+  /**
+   * Describes a target's failure with advice for the user. Suggests the retry command only if this
+   * kind of job can be retried.
+   */
   static FailureJson of(CopyJob job, RegionId region, TargetState.CreateFailed failed) {
     boolean isRetryAdvised = job.kind().canBeRetried() && of(failed.code()).contains("%s");
     return new FailureJson(

@@ -24,8 +24,9 @@ public final class FollowerStates {
   private FollowerStates() {}
 
   /**
-   * Returns the host's state. It is unknown while the host's site is offline, unless the host has a
-   * withdrawn version: a site must not be able to hide that by going offline.
+   * Returns whether the host is up to date with the image that it follows. While its site is
+   * offline, the state is {@code UNKNOWN}, except that a withdrawn version is still reported, so
+   * that going offline cannot hide it.
    */
   public static FollowerState of(ClusterState state, FollowingHost host) {
     if (RegionAbsence.of(state, host.report().region()).isPresent()) {
@@ -48,7 +49,8 @@ public final class FollowerStates {
     if (has.isPresent() && versions.latest().map(Version::number).equals(has)) {
       return FollowerState.CURRENT;
     }
-    // A host does not go back to the older version of a region that is behind.
+    // The host counts as waiting, not as behind, if its region has no newer version than the host.
+    // The region's latest version may even be older, because a host does not downgrade to it.
     boolean hasAllItCan =
         has.flatMap(versions::find).isPresent()
             && versions.latestIn(host.report().region()).map(it -> it.version().number()).orElse(0)
@@ -56,7 +58,10 @@ public final class FollowerStates {
     return hasAllItCan ? FollowerState.WAITING : FollowerState.BEHIND;
   }
 
-  /** Whether the host's template is of a withdrawn version, which may be deleted by now. */
+  /**
+   * Whether the version that the host last reported has been withdrawn, even if that version has
+   * since been deleted.
+   */
   public static boolean hasWithdrawn(ClusterState state, FollowingHost host) {
     return host.report()
         .version()

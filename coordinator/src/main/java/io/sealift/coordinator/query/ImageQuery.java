@@ -40,7 +40,8 @@ public record ImageQuery(
     Optional<ImageOrder> order,
     @JsonUnwrapped ListPage page) {
   /**
-   * Returns the matching images. Only a filter or another order scans all images of the account.
+   * Returns the matching images. Without filters and in the default order, the list is read lazily
+   * from the index; otherwise all images of the account are scanned.
    */
   List<Image> select(ClusterState state, AccountId account) {
     ImageIndex index = state.images();

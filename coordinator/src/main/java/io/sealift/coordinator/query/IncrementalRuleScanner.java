@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 
 /**
- * Checks all names with a rule round-robin, in batches, because a read of the view must be short.
- * Keeps the last result of each name. Used by one thread at a time.
+ * Runs a check on all image names that have a replication rule, one batch per call in round-robin
+ * order, so that the cluster state is locked only briefly. Caches the last result for each name.
+ * Not thread-safe.
  *
  * @param <T> the result of a check that found something
  */
@@ -24,7 +25,10 @@ public final class IncrementalRuleScanner<T> {
   private final Map<ImageNameId, T> results = new TreeMap<>();
   private Optional<ImageNameId> last = Optional.empty();
 
-  /** Checks the next names, and returns the results of all. */
+  /**
+   * Runs the check on the next batch of image names, and returns the most recent results for all
+   * names, including those of earlier batches.
+   */
   public List<T> next(
       ClusterState state, BiFunction<ImageVersions, RetainedVersions, Optional<T>> check) {
     NavigableSet<ImageNameId> all = state.names().withRules();

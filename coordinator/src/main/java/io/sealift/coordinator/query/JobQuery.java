@@ -64,8 +64,8 @@ public record JobQuery(
   }
 
   /**
-   * Returns the account with the wanted jobs; empty for all accounts. The caller's right is not
-   * checked.
+   * Returns the account to list jobs for, or empty to list those of all accounts. Does not check
+   * that the caller may see them.
    */
   public Optional<AccountId> owner(AccountId caller) {
     return allAccounts.orElse(false) ? Optional.empty() : Optional.of(account.orElse(caller));
@@ -80,8 +80,9 @@ public record JobQuery(
   }
 
   /**
-   * Returns the matching jobs, newest first. Only a region or a search scans all jobs of the
-   * account. For {@code PAUSED}, it returns all running jobs, which the caller must filter.
+   * Returns the matching jobs, newest first. Filtering by region or search text scans all jobs of
+   * the account. For {@code PAUSED}, this method returns all running jobs, which the caller must
+   * filter.
    */
   List<CopyJob> select(JobIndex index, AccountId caller) {
     List<JobState> states =

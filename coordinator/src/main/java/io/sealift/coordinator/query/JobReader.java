@@ -37,7 +37,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads jobs for a user. Safe for use by many threads, each inside a read of the view. */
+/**
+ * Reads a user's jobs from the cluster state as JSON records. Thread-safe if called within {@link
+ * ClusterView#read}.
+ */
 public final class JobReader {
   private record CachedPositions(QueuePositions places, long nanos) {}
 
@@ -112,7 +115,10 @@ public final class JobReader {
         state.targets(job).stream().map(target -> json(state, target, now)).toList());
   }
 
-  /** The version of the job's image: of a copy that it makes, or of its source. */
+  /**
+   * Returns the image version to show for a job: the version of an image that the job creates, or
+   * else the version of its source image.
+   */
   private static Optional<VersionId> version(ClusterState state, CopyJob job) {
     Stream<ImageId> copies =
         state.targets(job).stream().flatMap(target -> target.imageId().stream());
@@ -125,7 +131,7 @@ public final class JobReader {
       ClusterState state, CopyJob job, Stream<ImageId> images) {
     return images
         .flatMap(id -> state.image(id).stream())
-        // Only the account's own images, because another account may have stopped sharing its
+        // Use only the account's own images, because another account may have stopped sharing its
         // image.
         .filter(image -> image.account().equals(job.account()))
         .filter(image -> !image.attributes().name().isEmpty())
@@ -171,9 +177,9 @@ public final class JobReader {
   }
 
   /**
-   * Whether moving data means that this outage is over, although its task keeps it until the end. A
-   * store may refuse each segment at its end, so its outage is shown until an attempt gets further
-   * than the earlier ones.
+   * Whether the recorded outage may be hidden from users once the target transfers data again.
+   * Tasks keep their outage record until they end. A service outage stays visible until an attempt
+   * gets further than the earlier ones, because a store may fail only at the end of each segment.
    */
   private boolean isRetrying(ClusterState state, TargetCopy target, FailureCode code) {
     return code == FailureCode.SOURCE_UNREACHABLE
@@ -273,7 +279,8 @@ public final class JobReader {
     CachedPositions picture = pictured;
     if (picture != null && now - picture.nanos() < queueAge.toNanos()) {
       Optional<Integer> place = picture.places().of(id);
-      // A target without a position started to wait after the positions were computed.
+      // Use the cached queue position if there is one. Otherwise the target was queued after the
+      // cache was filled, and the positions are recomputed.
       if (place.isPresent()) {
         return place;
       }

@@ -43,7 +43,10 @@ public record NameQuery(
     }
   }
 
-  /** Returns the account for which a name is described. */
+  /**
+   * Returns the account that determines which details of an image name are visible: the name's
+   * owner when listing all accounts, and otherwise the caller.
+   */
   AccountId viewer(AccountId caller, ImageNameId nameId) {
     return allAccounts.orElse(false) ? nameId.account() : caller;
   }

@@ -50,10 +50,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads names for a user. Safe for use by many threads, each inside a read of the view. */
+/** Reads image names and their versions as JSON. Thread-safe while the state is locked. */
 public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy policy) {
 
-  /** A rule with the versions that it keeps and its next copies. */
+  /** The result of evaluating a replication rule: the copies to start and the versions to keep. */
   private record RuleEvaluation(ReplicationPlanner copies, RetainedVersions kept) {}
 
   public ListPage.Slice<NameJson> names(
@@ -87,7 +87,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
   }
 
   /**
-   * Returns a name under a rule, which need not be its current one.
+   * Describes an image name as if it had the given replication rule, as a dry run needs.
    *
    * @param newest how many of the newest versions are shown, besides the candidate and the latest
    *     of each region
@@ -138,7 +138,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         .toList();
   }
 
-  /** Returns the next copies of a rule, given the agents that this coordinator has heard. */
+  /** Creates a planner for a replication rule's copies, using the live state of agents. */
   public static ReplicationPlanner copies(
       ImageVersions named,
       ReplicationRule rule,
@@ -272,7 +272,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
             named.signatures(version), ruled.map(rule -> rule.copies().rule())));
   }
 
-  /** Says why an old image stays, or that it expires before the other copies of its version. */
+  /** Returns a message if retention spares an old image, or expires it only in this region. */
   private static Optional<String> retention(RetainedVersions kept, Image image) {
     ImageVersions named = kept.named();
     if (kept.in(image.region()).spared().contains(image.version())) {
@@ -340,7 +340,7 @@ public record NameReader(CatalogReader catalog, JobReader jobs, CatalogPolicy po
         : Optional.empty();
   }
 
-  /** A region takes one version at a time, so a paused copy holds up the others. */
+  /** Reports a paused copy to the region as a blocker: a rule copies one version at a time. */
   private static Optional<Blocked> behindPaused(ImageVersions named, RegionId region) {
     return named
         .newestFirst()

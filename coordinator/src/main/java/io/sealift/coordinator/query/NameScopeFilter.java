@@ -13,14 +13,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of the names that an access key with a scope sees. A key that pulls sees nothing of the
- * copies in other regions. A key that pushes sees their states without any ids, because it waits
- * for releases.
+ * Filters image names and their versions down to those that a scoped access key may see. A {@code
+ * pull} key sees no copies outside its regions. A {@code push} key sees the states of those copies,
+ * but not their ids, so that it can wait for a release.
  */
 public record NameScopeFilter(AccessScope scope) {
   /**
-   * Whether the key sees this name. A name of its own account is visible even before the rule's
-   * first copy, so that a new host can wait for it.
+   * Whether the scoped access key may see this image name. A name of the key's own account is
+   * visible as soon as its replication rule covers one of the key's regions, so that a new host can
+   * wait for the first copy.
    */
   public boolean shows(ImageVersions named) {
     Stream<RegionId> present =
@@ -63,7 +64,8 @@ public record NameScopeFilter(AccessScope scope) {
         whole.regions().stream().filter(copy -> shows(copy.region())).map(this::part).toList());
   }
 
-  // Lists every component on purpose: a new one must not reach a key with a scope unnoticed.
+  // Calls the full constructor on purpose: a new field then breaks the build here, instead of
+  // leaking to scoped access keys.
   private VersionCopy part(VersionCopy whole) {
     return scope.covers(whole.region())
         ? whole

@@ -21,7 +21,10 @@ record QueuePositions(Map<TargetId, Integer> places) {
     return new QueuePositions(places);
   }
 
-  /** Returns 1 for the next target of its region. Empty if the target does not wait. */
+  /**
+   * Returns the target's position in its region's queue, starting at 1. Empty if the target is not
+   * queued.
+   */
   Optional<Integer> of(TargetId id) {
     return Optional.ofNullable(places.get(id));
   }

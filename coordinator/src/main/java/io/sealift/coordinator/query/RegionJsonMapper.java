@@ -69,7 +69,7 @@ public final class RegionJsonMapper {
         .map(ProgramJson::of);
   }
 
-  /** Combines the reports of a region's running agents. Empty without agents. */
+  /** Describes a region's store from the reports of its running agents. Empty if no agent runs. */
   public static Optional<StoreJson> store(List<AgentRegistered> agents, boolean withLocation) {
     return agents.stream()
         .findFirst()
@@ -94,8 +94,8 @@ public final class RegionJsonMapper {
   }
 
   /**
-   * Combines the reports of a region's running agents, of which the weakest protection counts.
-   * Empty without agents.
+   * Describes how a region's keys are protected, such as by a password or by Vault. If the running
+   * agents differ, the weakest protection is shown. Empty if no agent runs.
    */
   public static Optional<KeyProtectionJson> keyProtection(
       ClusterState state, List<AgentRegistered> agents, Predicate<AccountId> counted) {

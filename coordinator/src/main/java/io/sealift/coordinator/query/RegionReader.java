@@ -27,15 +27,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads regions and their agents for users. Safe for use by many threads, each inside a read of the
- * view.
+ * Reads regions and their agents for users. Thread-safe if called within {@link ClusterView#read}.
  */
 public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   private static final int MAX_BROKEN = 10;
 
   /**
-   * Returns all regions, sorted by id. Only targets and damage of the {@code counted} accounts
-   * count.
+   * Returns all regions, sorted by id. Their statistics include only the targets and damaged data
+   * of the accounts that {@code counted} accepts.
    */
   public List<RegionJson> regions(
       ClusterState state, Predicate<AccountId> counted, boolean isAdministrator, Instant now) {

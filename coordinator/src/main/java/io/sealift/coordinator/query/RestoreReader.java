@@ -106,8 +106,9 @@ public record RestoreReader(ClusterState state) {
   }
 
   /**
-   * Whether the sites prove that a suspended grant was not revoked. Never true for a region,
-   * because no site knows whether another region was removed.
+   * Whether the sites' revocation lists prove that a suspended access key or share was not revoked
+   * after the backup. Always false for a suspended region, because sites do not record the removal
+   * of other regions.
    */
   private boolean isProved(Restore restore, SuspendedRight right) {
     return right instanceof SuspendedRight.SuspendedShare held
@@ -116,8 +117,9 @@ public record RestoreReader(ClusterState state) {
   }
 
   /**
-   * Whether the revocation list of a name, or of the access keys if it is empty, is complete: the
-   * sites that keep the list have reported, and it has dropped no entry.
+   * Whether a revocation list is known to be complete: enough sites have sent their copies, and no
+   * entry was evicted. {@code name} selects the list of an image name; if empty, it selects the
+   * list of access keys.
    */
   private boolean isProved(Restore restore, Optional<ImageNameId> name) {
     Collection<RegionId> holders =

@@ -21,8 +21,8 @@ public record SnapshotQuery(
     Optional<KeyReference> keyId,
     @JsonUnwrapped ListPage page) {
   /**
-   * Returns the matching snapshots, newest first. Only a key or a search scans all snapshots of the
-   * account.
+   * Returns the matching snapshots, newest first. Filtering by encryption key or search text scans
+   * all snapshots of the account.
    */
   List<Snapshot> select(SnapshotIndex index, AccountId account) {
     List<Snapshot> snapshots =

@@ -17,7 +17,10 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Explains why a target makes no progress. All waits but an abandoned upload end by themselves. */
+/**
+ * Explains why a target makes no progress. The target continues automatically once the cause is
+ * gone, except that the user must restart an abandoned upload.
+ */
 record WaitingReasons(
     ClusterState state, LiveAgents agents, ProgressAggregator progress, Instant now) {
 

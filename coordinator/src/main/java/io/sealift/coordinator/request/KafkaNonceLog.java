@@ -47,7 +47,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_UNSENT = 10_000;
 
-  // How far back a start reads claims: the signature window in both directions, plus clock skew.
+  // How far back the nonce topic is read at startup: twice the allowed age of a signature, which may also be dated ahead, plus clock skew.
   private static final Duration STILL_COUNTS = Authenticator.WINDOW.multipliedBy(2).plusMinutes(5);
 
   private final JsonMessageCodec<NonceClaim> codec = JsonMessageCodec.lenient(NonceClaim.class);
@@ -155,8 +155,7 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     }
   }
 
-  // A request that changes nothing does not wait for its nonce to be sent. After a failure, the
-  // other coordinators do not learn of it.
+  // Handles a nonce that could not be published, by failing the request that waits for it. A read-only request does not wait, so its failure is only logged.
   private void failed(NonceClaim claim, Exception problem) {
     CompletableFuture<Boolean> isFirst = waiting.get(claim.claimId());
     if (isFirst != null) {

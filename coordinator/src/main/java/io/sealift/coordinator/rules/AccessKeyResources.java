@@ -16,9 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The versions and holds that an access key has made. A successor inherits the holds. A key that is
- * disabled without a successor may be stolen, so its versions lose their trust: see {@link
- * RetainedVersions.RetentionSets#spared}.
+ * The versions that an access key has imported, and the holds that it has added. When the key is
+ * rotated, the new key inherits the holds. A key that is disabled without a replacement may be
+ * stolen, so its versions are marked as untrusted, and no longer cause retention to delete older
+ * versions.
  */
 public record AccessKeyResources(ClusterState state, AccountId account, String accessKeyId) {
   /** Returns the versions that the key has imported, by name and number. */
@@ -30,7 +31,9 @@ public record AccessKeyResources(ClusterState state, AccountId account, String a
         .sorted(Comparator.comparing(Version::id));
   }
 
-  /** Returns the records that change with the key. */
+  /**
+   * Returns the updated versions or holds that result from enabling or disabling the access key.
+   */
   Stream<? extends Entity> after(ChangeAccessKey request) {
     return switch (request.change()) {
       case ENABLE -> changed(version -> version.withTrust(true));
@@ -42,7 +45,10 @@ public record AccessKeyResources(ClusterState state, AccountId account, String a
     };
   }
 
-  /** Returns the versions that change when the key may be stolen. */
+  /**
+   * Returns the versions that this access key has imported, marked as untrusted because the key may
+   * be stolen. Omits versions that are already marked.
+   */
   public Stream<Version> distrustedVersions() {
     return changed(AccessKeyResources::distrusted);
   }

@@ -141,8 +141,8 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   /**
-   * Like {@link #requireKey}, for requests with {@code encrypt}, which means another key than the
-   * default one.
+   * Resolves the key name or id of a request that sets {@code encrypt}. Refuses unusable keys, and
+   * also the region's default key, because {@code encrypt} asks for a service or customer key.
    */
   KeyReference requireEncryptingKey(String field, RegionId region, String given) {
     KeyReference key = requireKey(field, region, given);
@@ -153,8 +153,8 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the key of a name or an id, if the account can encrypt new data with it. The region's
-   * key service checks the key again when the work starts.
+   * Resolves an encryption key by its alias or id, and refuses it unless the account can encrypt
+   * new data with it. The region's key service checks the key again when the work starts.
    */
   KeyReference requireKey(String field, RegionId region, String given) {
     if (given.equals(KeyReference.SERVICE.value()) || KeyAlias.OF_REGIONS.containsKey(given)) {
@@ -261,8 +261,8 @@ public record AccountResources(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the key that the rule of a name has for a region. It is used if the request names no
-   * key.
+   * Returns the encryption key that the image name's replication rule sets for the region. This key
+   * is used if the request chooses none.
    */
   Optional<KeyReference> ruleKey(String field, ImageNameId nameId, RegionId region) {
     return new ImageVersions(state, nameId)

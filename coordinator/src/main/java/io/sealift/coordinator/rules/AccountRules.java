@@ -106,8 +106,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
           "account %s is read-only, so its keys cannot %s"
               .formatted(account.accountId(), scope.allow().name().toLowerCase(Locale.ROOT)));
     }
-    // A repair gives a region the versions that it claims, so the key must limit the images and
-    // regions.
+    // Require a seed key to list its regions and images. Otherwise its holder could claim to seed
+    // any version anywhere, and a repair would then deliver the real data there.
     if (scope.onlySeeds() && (scope.regions().isEmpty() || scope.images().isEmpty())) {
       throw RefusedException.invalid("allow", "a seed key must name its regions and its images");
     }
@@ -171,7 +171,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
     }
     AccessKeyResources legacy =
         new AccessKeyResources(state, account.accountId(), request.accessKeyId());
-    // A deleted key can still be disabled, to distrust its versions if a theft is noticed late.
+    // Allow disabling a key that is already deleted if it has imported versions, so that those can
+    // be marked as untrusted when a theft is noticed late.
     if (!found
         && (request.change() != KeyChange.DISABLE || legacy.versions().findAny().isEmpty())) {
       throw RefusedException.notFound("accessKeyId", "the account has no such key")
@@ -192,8 +193,8 @@ public record AccountRules(ClusterState state, AccountId caller) {
           "accessKeyId",
           "is the last enabled key of an administrator without a scope or an expiry");
     }
-    // The suspension is removed too, because the confirmation of a restore would enable the key
-    // again.
+    // Also remove the record that suspends the key after a restore. Otherwise confirming the
+    // restore would enable the key again.
     String suspension = SuspendedRight.AccessKey.key(request.accessKeyId());
     return new CatalogChange(
         request.accessKeyId(),

@@ -34,8 +34,8 @@ public final class AwaitedRegions {
   }
 
   /**
-   * Returns the region, or one of its hubs, if it was added and has never had a machine. No host
-   * there can miss a version.
+   * Returns the region, or one of its hubs, if no machine has ever joined it. Releases do not wait
+   * for such a region, because it has no hosts yet.
    */
   public static Optional<RegionId> unjoinedOnRouteTo(ClusterState state, RegionId region) {
     boolean isAdded =

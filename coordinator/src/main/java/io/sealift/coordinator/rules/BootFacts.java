@@ -22,9 +22,9 @@ record BootFacts(VersionId version, Traits traits) {
   }
 
   /**
-   * Returns the facts that the name's next version inherits. A withdrawn version counts only if all
-   * are withdrawn, because its facts may be the reason for the rollback. An unsigned one never
-   * counts, because it may come from a stolen key.
+   * Returns the boot facts of the newest finished version, which the next version inherits. Skips
+   * withdrawn versions unless there are no others, because wrong boot facts may have caused the
+   * withdrawal. Always skips unsigned versions, which may come from a stolen access key.
    */
   static Optional<BootFacts> ofNewest(ImageVersions named) {
     List<Version> known =
@@ -48,7 +48,7 @@ record BootFacts(VersionId version, Traits traits) {
         .map(image -> of(named.state(), image));
   }
 
-  /** ECS's {@code UEFI-Preferred} counts as UEFI, as it does for templates. */
+  /** Returns the firmware for the boot mode. The ECS API's {@code UEFI-Preferred} maps to UEFI. */
   Firmware firmware() {
     return traits.bootMode().orElse("").startsWith("UEFI") ? Firmware.UEFI : Firmware.BIOS;
   }
@@ -59,7 +59,7 @@ record BootFacts(VersionId version, Traits traits) {
 
   /**
    * Lists the boot facts of this version that {@code other} lacks, such as {@code boot mode UEFI,
-   * platform Debian}. Defaults need no mention.
+   * platform Debian}. Omits facts that have their default value.
    */
   Optional<String> missingIn(Traits other) {
     return Stream.of(

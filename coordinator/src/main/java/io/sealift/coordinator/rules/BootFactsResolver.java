@@ -56,7 +56,10 @@ final class BootFactsResolver {
             .map(names -> "inherited from %s: %s".formatted(facts.version(), names)));
   }
 
-  /** An unfinished import keeps the facts of its first run. Returns the line that says so. */
+  /**
+   * Returns a notice that lists the boot facts which a resumed import keeps from its first run.
+   * Refuses the import if its files contradict those facts.
+   */
   Optional<String> continuing(BootFacts running) {
     refuse(objection(running));
     return running

@@ -18,8 +18,8 @@ import java.util.Set;
  * @param maxShares accounts that one image can be shared with
  * @param encryptedRegions regions that require encryption under a customer or service key; it is
  *     also their default
- * @param transfers the first rule that fits a copy counts; without one, it is {@link
- *     TransferMode#AUTO}
+ * @param transfers the configured transfer modes; the first entry that matches a copy applies, and
+ *     the fallback is {@link TransferMode#AUTO}
  */
 public record CatalogPolicy(
     TagInheritance inheritance,
@@ -47,7 +47,10 @@ public record CatalogPolicy(
     return encryptedRegions.contains(region);
   }
 
-  /** Returns how blocks are sent by default. Imports and exports name their region twice. */
+  /**
+   * Returns the configured transfer mode for an account and a link. For an import or export, pass
+   * its region as both {@code from} and {@code to}.
+   */
   public TransferMode transfer(AccountId account, RegionId from, RegionId to) {
     return transfers.stream()
         .filter(rule -> rule.fits(account, from, to))
@@ -56,7 +59,10 @@ public record CatalogPolicy(
         .orElse(TransferMode.AUTO);
   }
 
-  /** Returns the user's choice, or else the default. Refuses a choice that the setting forbids. */
+  /**
+   * Returns the transfer mode that the user wants, or else the configured default. Refuses a mode
+   * that the configuration forbids.
+   */
   TransferMode transfer(
       AccountId account, RegionId from, RegionId to, Optional<TransferMode> wanted) {
     TransferMode setting = transfer(account, from, to);

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules for copies of images and snapshots, for every interface. Checking changes nothing.
+ * Validates requests to copy images and snapshots, for all APIs. Has no side effects.
  *
  * <p>{@code encrypt} and the source decide which key wraps the copy's own data key:
  *
@@ -55,7 +55,7 @@ public final class CopyRules {
     this.own = new AccountResources(state, account);
   }
 
-  /** Records that one target is refused, or refuses the whole request because of it. */
+  /** Handles a refused target: a dry run collects the refusal, and a real request throws it. */
   @FunctionalInterface
   private interface TargetRefusals {
     void add(RegionId region, RefusedException refusal);
@@ -73,7 +73,7 @@ public final class CopyRules {
     }
   }
 
-  /** The source of the copy. The only snapshot, or the one of the image's system disk, is first. */
+  /** The image or snapshot to copy. For an image, the system disk's snapshot is listed first. */
   private record Source(RegionId region, Optional<CopySource> image, List<Snapshot> snapshots) {
     boolean hasOwnKey() {
       return !snapshots.get(0).keyReference().equals(KeyReference.DEFAULT);
@@ -247,8 +247,8 @@ public final class CopyRules {
             ? version.flatMap(id -> own.ruleKey(field + ".keyId", id.nameId(), region))
             : Optional.empty();
     KeyReference key = ruleKey.orElseGet(() -> key(field, wanted, region, source, options));
-    // Several keys can fit, because a repeated request may choose a source with another key than
-    // the first request did.
+    // Without "encrypt", also accept an existing copy under the default key: an earlier request may
+    // have read a source with a different key, and so have chosen a different target key.
     List<KeyReference> fitting =
         wanted.encrypt().orElse(false) ? List.of(key) : List.of(key, KeyReference.DEFAULT);
     CopyPlan.Target target =

@@ -32,7 +32,7 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
                             new CopySource(image, relation, ImageStatuses.of(state, image))));
   }
 
-  /** Whether the image is complete and its owner still recommends it. */
+  /** Whether the image can be copied: it is available, and not deprecated. */
   public boolean isReady() {
     return status == ImageStatus.AVAILABLE;
   }
@@ -43,8 +43,8 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
   }
 
   /**
-   * Whether the request must ask for encryption. Otherwise the copy would be identical to the
-   * original in the same region.
+   * Whether a copy to this region must set {@code encrypt}. This applies to copying one's own image
+   * within its region, which would otherwise only duplicate the image.
    */
   public boolean needsEncryption(RegionId target) {
     return relation == Relation.OWN && image.region().equals(target);

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rules for the version of a copy. A region has one image for each version.
+ * Decides which name and version number a copied image gets. A region may have only one image of
+ * each version.
  *
  * @param targets all target regions of the request, which get the same number
  */
@@ -45,8 +46,9 @@ record CopyVersionRules(
     name.ifPresent(given -> ImageReference.requireNewName(field + ".name", given));
     VersionId version = under(name.orElse(sourceName), source);
     ImageVersions own = new ImageVersions(state, version.nameId());
-    // The copy must not silently join the caller's own image of this name: the other account
-    // chooses the name, and can change it at any time.
+    // Require an explicit name if a copy of a shared image would become a new version of the
+    // caller's own image. The sharing account chooses the source's name, and can change it at any
+    // time.
     if (name.isEmpty()
         && own.find(version.number()).isEmpty()
         && own.newestFirst().findAny().isPresent()) {
@@ -88,7 +90,10 @@ record CopyVersionRules(
     return VersionNumbering.under(state, new ImageNameId(account, name), source, targets);
   }
 
-  /** Refuses a version that the region has. A new number would make an old version the latest. */
+  /**
+   * Returns the version, or refuses the copy if the region already has an image of it. Giving the
+   * copy a new version number instead would make old content the latest version.
+   */
   private VersionId free(String field, VersionId version, RegionId region) {
     if (new ImageVersions(state, version.nameId())
         .in(version, region)
@@ -101,10 +106,11 @@ record CopyVersionRules(
   }
 
   /**
-   * Returns the region's image of the version: one that makes the copy unnecessary, or one that it
-   * replaces.
+   * Returns the region's existing image of the version, if any. A usable image makes the copy
+   * unnecessary; a failed or lost image is replaced by the copy.
    *
-   * @param keys the keys that fit the request
+   * @param keys the encryption keys that a usable image may have; with another key, the copy is
+   *     refused
    */
   Optional<Image> existing(
       String field, VersionId version, RegionId region, List<KeyReference> keys) {

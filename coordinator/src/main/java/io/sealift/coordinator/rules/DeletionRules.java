@@ -64,7 +64,8 @@ public final class DeletionRules {
   }
 
   /**
-   * Refuses to delete a version if it is the only one under a rule. The rule would end with it.
+   * Refuses to delete the only version of a name that has a replication rule, because that would
+   * also delete the rule.
    *
    * @throws RefusedException with {@code CONFLICT}
    */
@@ -83,7 +84,7 @@ public final class DeletionRules {
   }
 
   /**
-   * Refuses to take a single image from a name if a pin or its rule needs the image.
+   * Refuses to delete or rename an image that a pin or the name's replication rule still needs.
    *
    * @throws RefusedException with {@code CONFLICT}
    */
@@ -150,7 +151,8 @@ public final class DeletionRules {
                   RefusalReason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
             });
 
-    // A share of all versions does not prevent the deletion, because it would switch retention off.
+    // Only a share of this version or image prevents the deletion. A share of the whole name does
+    // not, because retention could then never delete anything.
     boolean isVersionShared =
         image.status() == ImageStatus.AVAILABLE
             && state
@@ -164,8 +166,9 @@ public final class DeletionRules {
   }
 
   /**
-   * Returns the snapshots that no other image uses. Of a lost image, returns only lost snapshots:
-   * its owner expects no data to be there.
+   * Returns the snapshots to delete with an image: those that no other image uses. If the image is
+   * lost, its surviving snapshots are kept, because the owner does not expect this deletion to
+   * destroy data.
    *
    * @throws RefusedException with {@code SNAPSHOT_BEING_COPIED} while the owner copies a snapshot
    *     of the image

@@ -26,9 +26,10 @@ import java.util.stream.Stream;
  * Finds the disk in a target region that probably shares the most data with a disk to copy or
  * import. A bad choice costs time, but the result is the same.
  *
- * <p>A sender sees which of its pages the older version has, and the key that imported the source
- * chose those pages and sees the traffic. So a disk of another name is chosen only if both may read
- * it anyway. An equal disk needs only the key's right, because the sender is asked for no page.
+ * <p>A patch leaks information about its base: the sender learns which pages the base contains, and
+ * the source's importer can infer this from the traffic. So a disk of another image name is chosen
+ * only if both the sender and the importer may read that disk. For an identical disk, only the
+ * importer needs this right, because no pages are requested from the sender.
  */
 public record DeltaBaseSelector(ClusterState state) {
   /** The most versions or snapshots that are compared, to bound the time of one decision. */
@@ -38,8 +39,8 @@ public record DeltaBaseSelector(ClusterState state) {
   private static final double MIN_SHARE = 0.05;
 
   /**
-   * The nearest version wins unless another name shares this much more, because sketches are
-   * samples.
+   * How much larger (as a fraction of the data) another disk's overlap must be to beat the nearest
+   * version of the same name as the base. The margin allows for the sampling error of sketches.
    */
   private static final double MARGIN = 0.2;
 
@@ -49,7 +50,7 @@ public record DeltaBaseSelector(ClusterState state) {
    * @param versions the versions of the copy and then of its source; none for a single snapshot
    * @param position the disk's position in the image
    * @param content the disk, or another one with the same plain bytes
-   * @param senderMayRead whether a snapshot may be searched without limits
+   * @param senderMayRead whether the sender may learn the content of a candidate base
    */
   private record IncomingDisk(
       AccountId account,
@@ -60,8 +61,8 @@ public record DeltaBaseSelector(ClusterState state) {
       Predicate<Snapshot> senderMayRead) {}
 
   /**
-   * Returns the older version for one disk of a copy, from its present source. Empty if there is
-   * none, or if the copy crosses no link.
+   * Selects the base for one disk of a copy; {@code position} is the disk's index in the image.
+   * Empty if no base fits, if the copy stays within one region, or if it must send all blocks.
    */
   public Optional<SnapshotId> ofCopy(TargetCopy target, int position, Snapshot copy) {
     return copy.source()
@@ -82,7 +83,10 @@ public record DeltaBaseSelector(ClusterState state) {
         .or(() -> mostSimilar(disk));
   }
 
-  /** Whether the key that imported the source may read a copy of the disk. Empty if no key did. */
+  /**
+   * Whether the access key that imported the source version may read this disk in some region.
+   * Empty if the version has no recorded importer.
+   */
   private Optional<Boolean> importerMayRead(
       AccountId account, List<VersionId> versions, Snapshot disk) {
     return versions.stream()
@@ -102,8 +106,8 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the older version for one disk of an import: the one that the disk has, or else the
-   * best one. Empty if there is none, or if the import must send all blocks.
+   * Selects the base for one disk of an import: the base that is already assigned, or else the most
+   * similar readable disk. Empty if there is none, or if the import must send all blocks.
    *
    * @param isInScope whether the scope of the access key that uploads covers an image
    */
@@ -172,8 +176,9 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the source's copy of a target's older version, if a patch may use any of its bytes. A
-   * hub has kept the patch against the older version of its own copy, so that one comes first.
+   * Returns the sending region's own copy of the target's base {@code disk}, if the patch may use
+   * all of that disk. Prefers the base that the source itself was copied with, because a hub has
+   * cached that patch.
    */
   public Optional<SnapshotId> atSender(TargetCopy target, SourceSnapshot source, Snapshot disk) {
     Optional<SnapshotId> own = state.snapshot(source.snapshotId()).flatMap(Snapshot::base);
@@ -186,7 +191,10 @@ public record DeltaBaseSelector(ClusterState state) {
         : Optional.empty();
   }
 
-  /** Whether a copy from this region may use a disk under any name, and any of its bytes. */
+  /**
+   * Whether the disk can be an unrestricted base without leaking data: the sending region has a
+   * copy of it, and the source's importer, if any, may read it.
+   */
   private boolean maySearch(TargetCopy target, RegionId sender, Snapshot disk) {
     return maySearch(target.account(), versions(target), sender, disk);
   }
@@ -198,8 +206,8 @@ public record DeltaBaseSelector(ClusterState state) {
   }
 
   /**
-   * Returns the region's usable copies of a disk. They must have the same origin: an equal digest
-   * is not enough, because a colluding region and importer can claim any digest.
+   * Returns the region's usable copies of a disk. They must descend from the same import: an equal
+   * digest is not enough, because a colluding region and importer can claim any digest.
    */
   private Stream<Snapshot> copiesIn(RegionId region, Snapshot disk) {
     return state
@@ -208,7 +216,10 @@ public record DeltaBaseSelector(ClusterState state) {
         .filter(copy -> copy.region().equals(region) && UnusableReason.of(state, copy).isEmpty());
   }
 
-  /** Names an older version for an account. Empty if it is deleted, or no longer shared. */
+  /**
+   * Returns the id and display name of a base snapshot's image, as the account sees it. Empty if
+   * the base is deleted, or no longer shared with the account.
+   */
   public Optional<BaseJson> describe(AccountId account, SnapshotId base) {
     return seenImages(account, base)
         .findFirst()
@@ -244,7 +255,10 @@ public record DeltaBaseSelector(ClusterState state) {
         .filter(other -> isUsable(other, disk));
   }
 
-  /** The nearest version of the same name wins, unless the sketches show a better disk. */
+  /**
+   * Returns the best base for the disk: the nearest version of the same image name, unless the
+   * sketches show that another disk is clearly more similar.
+   */
   private Optional<Snapshot> mostSimilar(IncomingDisk disk) {
     Optional<Snapshot> sameName =
         (disk.versions().isEmpty()

@@ -146,7 +146,9 @@ public final class FieldRules {
     }
   }
 
-  /** Checks a copy or an import that names an older version. */
+  /**
+   * Refuses an explicit base (older version) if the transfer mode is {@code FULL}, which uses none.
+   */
   static void requireBaseAllowed(String field, TransferMode transfer) {
     if (transfer == TransferMode.FULL) {
       throw RefusedException.invalid(field, "a full transfer uses no older version");
@@ -154,7 +156,7 @@ public final class FieldRules {
   }
 
   /**
-   * Refuses characters that control a terminal or a page.
+   * Refuses text with non-printable characters, which could manipulate a terminal or web page.
    *
    * @throws RefusedException with {@code INVALID}
    */

@@ -18,12 +18,15 @@ public final class HoldRules {
   public static final int MAX_FOR_IMAGE = 1_000;
   private static final int MAX_FOR_ACCOUNT = 10_000;
 
-  /** The most holds of one access key on one image. The rest is left for the site's other hosts. */
+  /**
+   * The maximum number of holds that one access key may have on one image. It is below the limit
+   * per image, so that one host cannot use up all holds.
+   */
   public static final int MAX_FOR_KEY_AND_IMAGE = 800;
 
   /**
-   * The total size of one access key's holds: about 1,500 of them. Holds are part of each backup,
-   * and a branch site accepts only backups up to 4 MiB.
+   * The maximum total size of one access key's hold records, enough for about 1,500 holds. Holds
+   * are part of each backup, and a branch site accepts only backups up to 4 MiB.
    */
   private static final int MAX_BYTES_FOR_KEY = 256 << 10;
 
@@ -43,8 +46,8 @@ public final class HoldRules {
       ClusterState state, Image image, CatalogCommand.AddHold request) {
     requireText("host", request.host(), MAX_HOST_CHARACTERS);
     requireText("path", request.path(), MAX_PATH_CHARACTERS);
-    // A failed copy without holds gets no new one, because a hold would let the caller read its
-    // source again.
+    // Allow a hold on an unfinished copy only if the copy is running or already has holds. A first
+    // hold on a failed copy would give the caller access to the copy's source again.
     boolean readsSource =
         image.source().isPresent()
             && (image.isBeingCreated() || !Hold.on(state, image.imageId()).isEmpty());
@@ -102,7 +105,8 @@ public final class HoldRules {
   }
 
   /**
-   * Refuses to delete the stack of a running copy that linked disks need.
+   * Refuses to cancel a running copy if linked disks hold its image. Used when a multi-region copy
+   * (a ROS stack) is deleted.
    *
    * @throws RefusedException with {@code IMAGE_HELD}
    */
@@ -125,8 +129,9 @@ public final class HoldRules {
   }
 
   /**
-   * Returns the holds of disks that may read this image. The disks of a failed or lost copy read
-   * its source, or the copy that replaces it.
+   * Returns the holds of all linked disks that may read this image. This includes holds on a failed
+   * or lost copy if this image is that copy's source or replacement, because such disks read this
+   * image instead.
    */
   public static List<Hold> needing(ClusterState state, Image image) {
     return state

@@ -19,9 +19,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The routes of copies. A region with a hub fetches only from it. */
+/**
+ * Computes the routes of copies through hubs. A region that has a hub fetches images only from that
+ * hub.
+ */
 public final class HubRouting {
-  /** A copy takes at most three hops. */
+  /** The maximum number of hubs between a source and a target, which gives at most three hops. */
   private static final int MAX_HUBS = 2;
 
   private HubRouting() {}
@@ -46,7 +49,10 @@ public final class HubRouting {
         .map(SourceOverride::waitingFor);
   }
 
-  /** Returns the regions that the bytes pass, up to the target. The first one has them already. */
+  /**
+   * Returns the route of a copy: from the nearest region that already has the disks, through any
+   * hubs, to the target.
+   */
   public static List<RegionId> route(ClusterState state, List<Snapshot> disks, RegionId target) {
     RegionId source = disks.get(0).region();
     List<RegionId> route =
@@ -67,7 +73,9 @@ public final class HubRouting {
     return between(state, source, target).isEmpty();
   }
 
-  /** Returns the hub's healthy disks with the same plain bytes and owner, if it has all. */
+  /**
+   * Returns the hub's usable copies of these disks. Empty unless the hub has a copy of every disk.
+   */
   public static Optional<List<Snapshot>> copyIn(
       ClusterState state, RegionId hub, List<Snapshot> disks) {
     List<Snapshot> found =
@@ -89,8 +97,8 @@ public final class HubRouting {
   }
 
   /**
-   * Whether a job brings one of these disks to the hub: a copy, a repair, or an import that fills
-   * their version. Other imports do not count, because they only claim their digests.
+   * Whether a running copy, repair or seed import is bringing one of these disks to the hub. Other
+   * imports with the same digest are ignored, because their digests are unverified.
    */
   public static boolean isComing(ClusterState state, RegionId hub, List<Snapshot> disks) {
     Set<SnapshotId> origins = disks.stream().map(Snapshot::origin).collect(Collectors.toSet());
@@ -104,8 +112,9 @@ public final class HubRouting {
   }
 
   /**
-   * Refuses a target unless its hub stores the disks or will get them. An image goes only to
-   * regions that a user has named.
+   * Refuses a copy to a region unless its hub has the disks, is receiving them, or is among the
+   * request's targets ({@code named}). The hub is not added automatically, because users decide
+   * which regions get an image.
    *
    * @throws RefusedException with {@code NOT_AT_HUB}
    */

@@ -101,7 +101,7 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Like {@link #require}, but also refuses an image of another account.
+   * Resolves the id or name of an image that the caller must own.
    *
    * @throws RefusedException with {@code NOT_PERMITTED} if the image is only shared with the caller
    */
@@ -115,16 +115,16 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * A text that looks like an id is never read as a name. Otherwise a script that names a deleted
-   * image could get another one.
+   * Whether the text has the form of an image id. Such a text is never looked up as a name, so that
+   * the id of a deleted image cannot resolve to a different image.
    */
   private static boolean looksLikeId(String text) {
     return ID.matcher(text).matches();
   }
 
   /**
-   * Refuses a new name that would read as an id, or as a version of another name. ECS allows both,
-   * so its actions do not call this.
+   * Refuses a new image name that looks like an image id, or like a version such as {@code web:7}.
+   * The ECS API allows such names, and skips this check.
    */
   static void requireNewName(String field, String name) {
     if (looksLikeId(name)) {
@@ -139,8 +139,8 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns the version that the text of this reference names. Empty for a bare name, but not for
-   * {@code web:latest}.
+   * Returns the version if the user's text selects one, as {@code web:7} and {@code web:latest} do.
+   * Empty for a bare name such as {@code web}.
    */
   public Optional<VersionId> named(String text) {
     return number.isPresent() || ImageName.hasVersion(text)
@@ -171,7 +171,8 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns the image in a region. Without a number, it is the newest released one there.
+   * Returns the referenced image in a region. A reference without a version number resolves to the
+   * newest released version that the region has.
    *
    * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code
    *     NOT_FOUND} if the version does not exist or the id belongs to another region
@@ -200,7 +201,8 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns a region's image of {@link #version}, and never an older one.
+   * Returns the region's image of the referenced version, without falling back to an older version
+   * if the region is behind.
    *
    * @throws RefusedException with {@code NOT_IN_REGION} if the region lacks the version, or {@code
    *     NOT_FOUND} if the version does not exist
@@ -246,8 +248,9 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns the best image to read: usable, in a region with an agent and open ports, and the
-   * oldest.
+   * Returns the best image of the referenced version in any region. Prefers, in this order: a
+   * usable image, a region with a running agent, a region with reachable ports, and the oldest
+   * image.
    */
   public Image anywhere(Predicate<RegionId> hasAgent, Predicate<RegionId> isOpen) {
     return image.orElseGet(
@@ -266,8 +269,8 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Returns a warning if a name without a number resolved to an older version than the latest or
-   * than one that is being copied, or if the named version is withdrawn.
+   * Returns a warning for the user if the resolved image is withdrawn, or if a name without a
+   * version number resolved to it although a newer version exists.
    */
   public Optional<String> notice(Image found) {
     if (Version.of(named.state(), found.version()).has(Version.Status.WITHDRAWN)) {
@@ -297,7 +300,8 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
   }
 
   /**
-   * Finds a version that is not released yet, so that the refusal can say that it is unfinished or
+   * Returns the newest matching version with the status {@code RELEASED}, even if none of its
+   * images is finished. This fallback lets the error message say that the image is unfinished or
    * has failed.
    */
   private Optional<Version> unfinished(Predicate<Version> fits) {
@@ -321,7 +325,7 @@ public record ImageReference(ImageVersions named, Optional<Integer> number, Opti
     return named.id().name();
   }
 
-  /** Lists the newest versions for a refusal. */
+  /** Returns the newest versions as a comma-separated list for error messages. */
   public String numbers() {
     List<String> newest =
         named

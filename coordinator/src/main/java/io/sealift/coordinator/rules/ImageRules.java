@@ -78,8 +78,9 @@ public final class ImageRules {
   }
 
   /**
-   * An image moves to another name with ECS's {@code ImageFamily}, or with {@code ImageName} if it
-   * has no other family.
+   * Returns the image's version after a change through the ECS API. The image becomes a version of
+   * another name if its {@code ImageFamily} changes, or if its {@code ImageName} changes and it has
+   * no separate family.
    */
   private static VersionId version(ClusterState state, Image image, ImageChange change) {
     String current = image.version().nameId().name();
@@ -96,8 +97,8 @@ public final class ImageRules {
       return image.version();
     }
     DeletionRules.requireNotKept(state, image);
-    // Refused, because the shares would no longer cover the image while their tickets would still
-    // work.
+    // Refuse to rename an image if its name or version is shared: the shares would no longer cover
+    // the image, but tickets issued under them would still work.
     if (state.shares().covering(image.version()).findAny().isPresent()) {
       throw new RefusedException(RefusalReason.IMAGE_SHARED, "name", image.imageId());
     }
@@ -173,7 +174,8 @@ public final class ImageRules {
     Image image =
         new AccountResources(state, owner)
             .requireImage(Optional.of(request.region()), request.imageId());
-    // Only new shares need an available image. Otherwise a lost one could never be deleted.
+    // Require an available image only when adding shares. Removing shares must always work, or a
+    // lost image that is shared could never be deleted.
     if (!request.add().isEmpty()) {
       if (!image.isBeingCreated()) {
         ImageUsabilityRules.require(state, image);
@@ -201,7 +203,10 @@ public final class ImageRules {
     return accounts.subList(0, Math.min(ACCOUNTS_PER_CALL, accounts.size()));
   }
 
-  /** Refuses to unshare an image that the account would still see. */
+  /**
+   * Refuses to unshare a single image if the account would still see it through a share of its
+   * version or name.
+   */
   private static void requireNoWiderShare(ClusterState state, Image image, String account) {
     VersionId version = image.version();
     for (Share share : Share.withSuspended(state, Subject.of(version.nameId()))) {

@@ -14,7 +14,8 @@ public final class ImageUsabilityRules {
   private ImageUsabilityRules() {}
 
   /**
-   * Refuses an image that is unfinished or {@link UnusableReason}. A deprecated image can be used.
+   * Refuses an image that is unfinished, lost, damaged, unreachable or without a usable key.
+   * Accepts a deprecated image.
    *
    * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} for a disabled key, and otherwise
    *     with {@code IMAGE_NOT_AVAILABLE}
@@ -32,7 +33,8 @@ public final class ImageUsabilityRules {
   }
 
   /**
-   * Like {@link #require(ClusterState, Image)}, but accepts a damaged image that agents can open.
+   * Refuses an image that cannot be read at all. Accepts a damaged image if its store and key are
+   * available.
    *
    * @throws RefusedException with {@code SOURCE_KEY_NOT_ENABLED} or {@code IMAGE_NOT_AVAILABLE}
    */
@@ -48,7 +50,7 @@ public final class ImageUsabilityRules {
         .ifPresent(cause -> refuse(image, cause));
   }
 
-  /** Refuses a snapshot that is unfinished or {@link UnusableReason}. */
+  /** Refuses a snapshot that is unfinished, lost, damaged, unreachable or without a usable key. */
   static void require(ClusterState state, String field, Snapshot snapshot) {
     Optional<UnusableReason> cause = UnusableReason.of(state, snapshot);
     cause.ifPresent(found -> requireEnabledKey(field, "snapshot " + snapshot.snapshotId(), found));
@@ -67,7 +69,8 @@ public final class ImageUsabilityRules {
         RefusalReason.IMAGE_NOT_AVAILABLE, "imageId", image.imageId(), words(cause));
   }
 
-  // A disabled key has a separate documented error.
+  // Refuses a disabled encryption key with a distinct reason, because the API documents a separate
+  // error code for it.
   private static void requireEnabledKey(String field, String subject, UnusableReason cause) {
     if (cause.status() == ImageStatus.KEY_DISABLED) {
       throw new RefusedException(

@@ -32,12 +32,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Compares an import with the versions of its name. This is the code of the tables in {@code
- * docs/reference/versions.md}. It changes nothing, so the engine and the check of an import share
- * it.
+ * Decides whether an import is a new version, repeats an existing one, or resumes an upload, as
+ * {@code docs/reference/versions.md} specifies. Has no side effects, so dry runs use it too.
  */
 public final class ImportComparison {
-  /** The most unfinished imports in an answer, which must be small to fit in the journal. */
+  /** How many versions are searched for unfinished imports, to keep the response small. */
   private static final int LISTED_VERSIONS = 20;
 
   private final ClusterState state;
@@ -48,7 +47,8 @@ public final class ImportComparison {
   private final ImageVersions named;
 
   /**
-   * Refuses a request with malformed fields, so a client can check them before it reads its disks.
+   * Creates the comparison, and refuses malformed request fields. This needs no disk digests, so a
+   * client can validate its request before it reads its disk files.
    *
    * @param isInScope whether the scope of the importing access key covers an image
    */
@@ -105,12 +105,12 @@ public final class ImportComparison {
   }
 
   /**
-   * Decides a request without disks, so that the client need not download a known file. In doubt,
-   * it asks the client to read the file and send the disks' digests.
+   * Decides an import from the file's checksum or digest alone, so that the client need not
+   * download a known file. If that is not enough, asks the client for the disks' digests.
    */
   private ImportVerdict ofUnreadFile() {
     if (request.version().isPresent()) {
-      // The user wants to fill the region from the file, so that nothing crosses its link.
+      // A version number asks for a seed, so require the file instead of copying over the link.
       return ImportVerdict.of(Outcome.DISKS_NEEDED);
     }
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
@@ -124,7 +124,7 @@ public final class ImportComparison {
         .orElse(ImportVerdict.of(Outcome.DISKS_NEEDED));
   }
 
-  /** Finds the file by its checksum, if the newest version or a withdrawn one came from it. */
+  /** Returns the digest of the newest or a withdrawn version that has the same file checksum. */
   private Optional<ImageDigest> digestOfSameFile() {
     Stream<Version> withdrawn =
         NameRecord.of(state, named.id()).withdrawn().stream()
@@ -148,9 +148,9 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the version that the request names, if it has this build, even if it is lost
-   * everywhere. One that repeats an earlier version is left to {@link #equalVersion}, because it
-   * may only claim its digest.
+   * Returns the version that the request selects by number, if it has the wanted build, even if all
+   * its images are lost. Ignores a duplicate of an earlier version, because the duplicate's digest
+   * may be forged.
    */
   private Optional<VersionId> demandedVersion(Build wanted) {
     return request
@@ -166,8 +166,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the finished version that the import would only repeat, if a copy of it is usable. A
-   * reported copy does not count, so that an import can replace a forged one.
+   * Returns an existing version that has the same build and a usable image. Ignores images with a
+   * reported digest mismatch, so that an import can replace a forged image.
    *
    * <p>In the region where the newest version was imported, only that version counts: an old build
    * is a new version there, because that is how a CI job reverts a change. In other regions, all
@@ -191,8 +191,8 @@ public final class ImportComparison {
                     .filter(named::isUsable)
                     .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
                     .anyMatch(image -> isBuildOf(image, wanted)))
-        // A later version may only claim the digest of an earlier one. If an import filled it, a
-        // repair would give its region the real bytes.
+        // Prefer a version that the region has, then the oldest. A later duplicate may have a
+        // forged digest, and seeding it would let its region get the real data through a repair.
         .min(
             Comparator.<VersionId, Boolean>comparing(
                     version -> named.in(version, region).filter(Image::isFinished).isEmpty())
@@ -200,9 +200,9 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the unfinished imports of this build: those of new versions, and the one that fills the
-   * seed's version. One that a newer version has overtaken does not count, because it can no longer
-   * become the latest version, as the user now expects.
+   * Returns the running imports of the same build, which the request may resume. Ignores an import
+   * of a new version if a newer version has finished since, because the resumed import could no
+   * longer become the latest version.
    */
   private List<Image> runningImports(Build build, Optional<SeedImport> seed) {
     Stream<Image> ofNewVersions =
@@ -217,8 +217,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Whether the image has this build. An unsigned version may come from a stolen key, so it must
-   * not supply the boot facts that the import leaves out and a publisher would then sign.
+   * Whether the image has the wanted build. An unsigned version must also match the boot facts that
+   * the request omits, so that a stolen access key cannot plant facts that a publisher then signs.
    */
   private boolean isBuildOf(Image image, Build wanted) {
     return image
@@ -281,7 +281,7 @@ public final class ImportComparison {
         .filter(image -> complete.contains(ImageStatuses.of(state, image)));
   }
 
-  /** Checks the boot facts. For a finished version, a contradiction is only a notice. */
+  /** Checks the import's boot facts. A conflict with an equal, finished version only warns. */
   private ImportVerdict withBootFacts(ImportVerdict verdict) {
     BootFactsResolver machine = new BootFactsResolver(request);
     machine.requireTypedModeFits();
@@ -307,8 +307,8 @@ public final class ImportComparison {
   }
 
   /**
-   * Returns the newest finished version that is not unsigned. Otherwise a stolen key could turn
-   * each unchanged build into a new version, and so make older ones expire.
+   * Returns the newest finished version, skipping unsigned ones. Otherwise an import with a stolen
+   * access key would make the next unchanged build count as new, and so expire older versions.
    */
   private Optional<Version> newestFinished() {
     return named
@@ -347,7 +347,7 @@ public final class ImportComparison {
         .flatMap(image -> image.build(state).map(image.version()::statement));
   }
 
-  /** Returns the answer of a check, which starts nothing. */
+  /** Returns the response to a dry run of the import, including the statement to sign. */
   public ImportAnswer check() {
     ImportVerdict verdict = verdict();
     return answer(verdict).withToSign(statement(verdict).map(this::toSign));
@@ -362,7 +362,7 @@ public final class ImportComparison {
         named.signatures(version).map(PublisherSignature::signer).toList());
   }
 
-  /** Returns the answer for an import without a job. */
+  /** Converts the verdict to the API's response, leaving the fields about the job empty. */
   public ImportAnswer answer(ImportVerdict verdict) {
     return new ImportAnswer(
         OpenEnum.of(verdict.outcome()),

@@ -104,8 +104,8 @@ public record ImportRules(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the transfer mode of the name's rule, unless the setting for imports forbids it. That
-   * setting may be stricter than the one for the rule's links.
+   * Returns the transfer mode of the image name's replication rule, unless the configuration
+   * forbids that mode for imports into this region.
    */
   private Optional<TransferMode> ruleTransfer(
       CatalogPolicy policy, ImageNameId nameId, RegionId region) {

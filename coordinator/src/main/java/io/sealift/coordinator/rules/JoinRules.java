@@ -20,7 +20,10 @@ import java.util.Optional;
 public final class JoinRules {
   private static final Duration VALID = Duration.ofHours(1);
 
-  /** How long expired tokens are kept, for a repeated join and for a precise refusal. */
+  /**
+   * How long a join token is kept after it expires, so that the same machine can repeat its join,
+   * and others are refused with "expired" instead of "unknown".
+   */
   private static final Duration KEPT = Duration.ofDays(1);
 
   private static final int MAX_TOKENS = 1000;

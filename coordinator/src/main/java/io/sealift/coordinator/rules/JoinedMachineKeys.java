@@ -29,9 +29,9 @@ public record JoinedMachineKeys(ClusterState state, RegionId region) {
   private static final String FIELD = "imagesOf";
 
   /**
-   * Returns the account that a joining machine may read, if the request names none. It is that of
-   * the region's last token, also for a replaced machine: error messages suggest a plain {@code
-   * region add}, which must not give a site more access than it had.
+   * Returns the account that a joining machine may read, if the request names none. The default is
+   * the account of the region's last join token, so that repeating {@code region add} without
+   * options never gives a site more access than it had.
    */
   public Optional<AccountId> defaultAccount(AccountId caller) {
     return state.find(JoinTokens.class, JoinTokens.KIND + region).stream()
@@ -54,7 +54,8 @@ public record JoinedMachineKeys(ClusterState state, RegionId region) {
    * has dropped the join tokens.
    */
   private Optional<AccountId> accountOfKeys() {
-    // After a replacement, disabled keys count too, because a replacement always disables all keys.
+    // If the region's machine was replaced, include disabled access keys, because the replacement
+    // has disabled all of them.
     boolean isReplaced = Region.of(state, region).flatMap(Region::replacedAt).isPresent();
     List<AccountId> owners =
         accounts().stream()
@@ -80,7 +81,10 @@ public record JoinedMachineKeys(ClusterState state, RegionId region) {
         .toList();
   }
 
-  /** Refuses an account without an enabled key, because a join must not enable it again. */
+  /**
+   * Returns the account with this name. Refuses it if all its access keys are disabled, because
+   * adding a key for the joining machine would reactivate the account.
+   */
   Account account(String name) {
     Account account =
         state
@@ -96,11 +100,11 @@ public record JoinedMachineKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Keeps the machine's earlier key if it has the same rights, or else adds one. The earlier id
-   * needs no proof, because it gives no secret. The subject is the key's id.
+   * Gives a joining machine a {@code pull} access key, reusing its earlier key if that still has
+   * the same rights. The machine need not prove that it owns the earlier key, because no secret is
+   * returned for it. The result's subject is the key's id.
    *
-   * @param expiresAt the expiry of the administrator's key, which cannot create one that works
-   *     longer
+   * @param expiresAt the new key's expiry, taken from the access key that created the join token
    */
   CatalogChange grant(
       AccountId owner, JoinTokenCommand.RequestedLogin login, Optional<Instant> expiresAt) {
@@ -156,8 +160,9 @@ public record JoinedMachineKeys(ClusterState state, RegionId region) {
   }
 
   /**
-   * Passes the joined region on to a rotated key's successor, so that the successor is also
-   * disabled when the machine is replaced.
+   * Returns the replacement for a rotated access key. If the old key belonged to a joined machine,
+   * the new key is tied to the same region, so that it is also disabled when the machine is
+   * replaced.
    */
   static StoredAccessKey successor(StoredAccessKey old, StoredAccessKey next) {
     return old.joinedRegion().isPresent() && old.scope().equals(next.scope())

@@ -29,10 +29,14 @@ public final class KeyDisplayNames {
     return nameOf(state, KeyReference.of(key));
   }
 
-  /** Returns the arguments that name a key in a command. A name is unique only in its region. */
+  /**
+   * Returns the command-line arguments that identify a key: its id, or its name with {@code
+   * --region}, because key names are unique only within a region.
+   */
   public static List<String> arguments(ClusterState state, KeyId key, RegionId region) {
     String name = nameOf(state, key);
-    // The command line reads no name that begins with a hyphen or another sign.
+    // Use the key's id if its name starts with a hyphen or other punctuation, which the command
+    // line would not parse as a name.
     return name.equals(key.value()) || !Character.isLetterOrDigit(name.charAt(0))
         ? List.of(key.value())
         : List.of(name, "--region", region.value());

@@ -29,7 +29,8 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   private static final int VERSION_BYTES = 50;
 
   /**
-   * Refuses a new key or a longer description that does not fit. Running changes count, too.
+   * Refuses a new key or a longer key description that would exceed the account's limits in the key
+   * ring. Key changes that are still running count towards the limits.
    *
    * @throws RefusedException with {@code FORBIDDEN}
    */
@@ -55,7 +56,8 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
   }
 
   /**
-   * Refuses to let the account's keys grow if they nearly fill the backup of the key ring.
+   * Refuses the request if the account's keys already take nearly all the space that a backup of
+   * the key ring has.
    *
    * @throws RefusedException with {@code FORBIDDEN}
    */

@@ -92,8 +92,8 @@ public record KeyRules(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns the command that names an existing key, for example one that a rebuild has found. Empty
-   * if the key has this name already.
+   * Returns the command that gives an existing key its name as an alias, for example after a
+   * rebuild has found the key. Empty if the key has this name already.
    *
    * @throws RefusedException with {@code NOT_FOUND} for an unknown key, with {@code CONFLICT} if
    *     the key has another name, or as {@link #named} does

@@ -25,7 +25,8 @@ public final class OperationRules {
   private OperationRules() {}
 
   /**
-   * Returns the image's verification that has not started yet, so that a repeated request joins it.
+   * Returns the image's queued verification, if any, so that a repeated request reuses it instead
+   * of queuing another.
    *
    * @throws RefusedException with {@code CONFLICT} if there is none, and the account has no room
    *     for a new one

@@ -12,14 +12,13 @@ import io.sealift.runtime.config.ByteSize;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The rules for quotas of stored bytes. A check costs the same, however much the account stores.
- */
+/** Enforces the accounts' quotas of stored bytes. Each check takes constant time. */
 public final class QuotaRules {
   private QuotaRules() {}
 
   /**
-   * Returns one line with quota and usage, if the account may not store this many further bytes.
+   * Returns an error message with the quota and the usage if storing this many more bytes would
+   * exceed the account's quota. Empty otherwise.
    */
   public static Optional<String> excess(
       ClusterState state, AccountId account, RegionId region, long bytes) {
@@ -45,7 +44,8 @@ public final class QuotaRules {
   }
 
   /**
-   * Refuses a copy that does not fit. It reserves nothing: each segment is checked again.
+   * Refuses a copy that would exceed the account's quota in the region. No space is reserved, so
+   * the quota is checked again for each segment.
    *
    * @throws RefusedException with {@code QUOTA_EXCEEDED}
    */

@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides where a VM or a URL reads an image now: in the image itself, or in the source of its
- * unfinished copy.
+ * Selects the image that serves the reads of a VM or a download: the requested image itself or,
+ * while that is an unfinished copy, the copy's source.
  */
 public final class ReadSourceSelector {
   private static final String FIELD = "imageId";
@@ -29,10 +29,11 @@ public final class ReadSourceSelector {
   private ReadSourceSelector() {}
 
   /**
-   * Returns the image to read. It may be damaged, because its other blocks are still right.
+   * Returns the image to read from: the given image if it is finished, and otherwise its source. A
+   * damaged image is accepted, because its undamaged blocks are still readable.
    *
-   * @param mayRead whether the caller could read an image by itself. The source of a failed copy
-   *     stays open only for such callers, and while linked disks hold the copy
+   * @param mayRead whether the caller has direct access to an image. The source of a failed copy is
+   *     returned only with such access, or while linked disks hold the copy
    * @throws RefusedException with {@code UNAVAILABLE} if readers should wait, and with any other
    *     reason if their reads must fail
    */
@@ -86,9 +87,9 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Returns the source, unless the reader has reported wrong bytes from it. Then it prefers a copy
-   * with the same digests that the reader may read by itself, and that answers. Without one, the
-   * source stays, because its other blocks may be right, and the reader checks each one.
+   * Returns {@code source}, or another copy of it if the reader has reported a digest mismatch for
+   * {@code source}. The other copy must be readable by the reader, and in a region with a running
+   * agent. Falls back to {@code source}, which is safe because the reader verifies every block.
    */
   public static Image trusted(
       ClusterState state,
@@ -139,8 +140,8 @@ public final class ReadSourceSelector {
   }
 
   /**
-   * Checks the key directly, because {@code Unusable} ignores the key of an unfinished image, and
-   * reports an outage before a disabled key.
+   * Refuses the image if its encryption key is disabled or missing. Unlike {@link
+   * UnusableReason#of}, this check also applies to unfinished images and during a region's outage.
    */
   private static void requireEnabledKey(ClusterState state, Image image) {
     UnusableReason.ofKey(state, image).ifPresent(cause -> ImageUsabilityRules.refuse(image, cause));

@@ -44,8 +44,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Says how a rule gets a version to a region, or why it cannot now. The engine follows the answer,
- * and users see it.
+ * Plans the copy that a replication rule needs to bring a version to a region, or explains why the
+ * copy cannot start now. The engine executes these plans, and the APIs show the explanations.
  *
  * @param hasAgent whether a region has a running agent
  * @param isClosed whether the link from a source to a target is closed
@@ -58,7 +58,10 @@ public record ReplicationPlanner(
     BiPredicate<RegionId, RegionId> isClosed,
     Instant now) {
 
-  /** The pauses after failures. The last one repeats. */
+  /**
+   * The backoff delays after successive failures of a copy. The last delay applies to all further
+   * failures.
+   */
   private static final List<Duration> PAUSES =
       Stream.of(1, 5, 30, 60).map(Duration::ofMinutes).toList();
 
@@ -105,7 +108,10 @@ public record ReplicationPlanner(
     return stuck;
   }
 
-  /** Says that a required region or its hub is absent, and what follows for releases. */
+  /**
+   * Returns a message if a required region or its hub is offline or has never joined. The message
+   * says whether releases wait for the region.
+   */
   public Optional<Blocked> absence(VersionId version, RegionId region) {
     Optional<RegionId> unjoined = AwaitedRegions.unjoinedOnRouteTo(state(), region);
     if (unjoined.isPresent()) {
@@ -143,7 +149,7 @@ public record ReplicationPlanner(
         .flatMap(since -> rule.maxWaitSeconds().map(since::plusSeconds));
   }
 
-  /** Says that the region's bandwidth limit allows no copy at any time. */
+  /** Returns a blocking reason if the region's bandwidth calendar is permanently off. */
   public Optional<Blocked> switchedOff(RegionId region) {
     BandwidthCalendar calendar = RegionSettings.of(state(), region).calendar();
     Optional<String> why = calendar.whyOff(region, now);
@@ -153,7 +159,10 @@ public record ReplicationPlanner(
     return Optional.of(new Blocked(why.get(), false));
   }
 
-  /** Returns why a release waits for the region, unless it only waits for a copy that works. */
+  /**
+   * Returns the problem that delays a version's release in this region, such as an outage or a
+   * failed copy. Empty if the copy is proceeding normally.
+   */
   public Optional<Blocked> releaseBlocker(VersionId version, RegionId region) {
     Optional<Version.Copy> last = Version.of(state(), version).copyTo(region);
     return longestAbsence(region)
@@ -181,9 +190,8 @@ public record ReplicationPlanner(
             .flatMap(image -> UnusableReason.of(state(), image))
             .or(() -> UnusableReason.ofRegion(state(), region));
     if (unusable.isPresent()) {
-      // DAMAGED and UNREACHABLE need no user: damage is repaired automatically, and a store returns
-      // with its
-      // agent.
+      // DAMAGED and UNREACHABLE need no user action: damage is repaired automatically, and a store
+      // becomes reachable again when its agent is back.
       ImageStatus status = unusable.get().status();
       return new Blocked(
           unusable.get().reason(),
@@ -223,7 +231,8 @@ public record ReplicationPlanner(
     ReplicaStatus start = start(version.id(), region, tries);
     if (start instanceof ReadyToStart
         && ended.orElse(null) instanceof TargetState.CreateFailed failed) {
-      // A clock that was set back must not make the pause longer.
+      // Use the absolute time since the failure, so that setting the clock back cannot extend the
+      // backoff.
       Duration left =
           PAUSES
               .get(Math.min(tries, PAUSES.size()) - 1)
@@ -312,8 +321,8 @@ public record ReplicationPlanner(
           !mayReturn);
     }
     Image source = sources.get(tries % sources.size());
-    // A request without a key gets the rule's key. In a region outside the rule, the replacement of
-    // a lost image uses that image's key.
+    // Choose an encryption key only when replacing a lost image in a region outside the replication
+    // rule: reuse that image's key. Elsewhere the rule's key applies by default.
     Optional<KeyReference> key =
         named
             .in(version, region)

@@ -9,7 +9,10 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
 
-/** A rule does not start a cancelled copy again by itself. It waits until a user retries it. */
+/**
+ * Identifies cancelled copies of a replication rule. The rule does not restart such a copy until a
+ * user retries the job.
+ */
 public final class ReplicationRetryRules {
   private ReplicationRetryRules() {}
 

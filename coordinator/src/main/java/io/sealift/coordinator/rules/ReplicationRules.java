@@ -82,8 +82,8 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
   }
 
   /**
-   * Returns the old rule with the request's regions: a full list applies first, then additions and
-   * removals.
+   * Applies the request's region changes to the old replication rule: first a replacement of the
+   * whole region list, then additions and removals.
    */
   private ReplicationRule places(RuleChange request, ReplicationRule old) {
     boolean replaces = request.targets().isPresent() || request.allRegions().isPresent();
@@ -93,7 +93,8 @@ public record ReplicationRules(ClusterState state, CatalogPolicy policy, Account
     List<RegionId> optional = regions("optional", request.optional());
     List<RegionId> removed = regions("remove", request.remove());
     Map<RegionId, Target> targets = new TreeMap<>(named);
-    // Under "all", a region keeps its key until a request names another one.
+    // Keep the old targets unless the request replaces them. If the rule now covers all regions,
+    // still keep the targets that have a chosen encryption key.
     old.targets().stream()
         .filter(kept -> !replaces || (all && !kept.keyReference().equals(KeyReference.DEFAULT)))
         .forEach(kept -> targets.putIfAbsent(kept.region(), kept));

@@ -26,16 +26,18 @@ import java.util.stream.Stream;
 /**
  * The versions that a rule keeps and copies in each region, at one moment.
  *
- * @param choices one for each number of versions that the rule names
+ * @param choices the retention result for each distinct {@code keep} count of the rule; an empty
+ *     key means that all versions are kept
  */
 public record RetainedVersions(
     ImageVersions named, ReplicationRule rule, Map<Optional<Integer>, RetentionSets> choices) {
   /**
    * The retention result for all regions that keep the same number of versions.
    *
-   * @param wanted in the order of their copies: the latest, the candidate, then from new to old
-   * @param spared the versions that would be expired, but for newer ones from a key that may be
-   *     stolen. They are neither copied nor deleted
+   * @param wanted the versions to keep, in copy order: the latest, the candidate, then from new to
+   *     old
+   * @param spared old versions that are neither copied nor deleted, because the newer versions that
+   *     would expire them came from an access key that may be stolen
    */
   public record RetentionSets(
       Set<VersionId> wanted, Set<VersionId> expired, Set<VersionId> spared) {}
@@ -46,7 +48,8 @@ public record RetainedVersions(
   }
 
   /**
-   * Like {@link #of(ImageVersions, ReplicationRule)}, as if exactly these versions were released.
+   * Computes the retained versions as if exactly those that match {@code isReleased} were released,
+   * to preview the effect of a release.
    */
   public static RetainedVersions of(
       ImageVersions named, ReplicationRule rule, Predicate<Version> isReleased) {
@@ -71,7 +74,8 @@ public record RetainedVersions(
     for (Version version : named.newestFirst().toList()) {
       boolean counts = room > 0 && isReleased.test(version);
       boolean isSpared = roomForTrusted > room && !version.has(Status.WITHDRAWN);
-      // A version that no region can read must not push out a usable one.
+      // Only versions with a usable image count towards the number to keep, so that an unreadable
+      // version cannot expire a usable one.
       if (roomForTrusted > 0
           && isReleased.test(version)
           && named.images(version.id()).anyMatch(named::isUsable)) {
@@ -93,8 +97,8 @@ public record RetainedVersions(
   }
 
   /**
-   * Whether the version can still be released. Asks the rule and not only the status, because a dry
-   * run has another rule than the stored one.
+   * Whether the version can still be released. Checks its signatures against the given rule instead
+   * of relying on the stored status, because a dry run passes a changed rule.
    */
   private static boolean awaitsRelease(ImageVersions named, ReplicationRule rule, Version version) {
     return (version.status().isOpen() || version.has(Status.UNSIGNED))
@@ -105,7 +109,7 @@ public record RetainedVersions(
     return Objects.requireNonNull(choices.get(rule.keep(region)));
   }
 
-  /** Returns the versions that some region keeps, in the order of their copies. */
+  /** Returns the versions that at least one region keeps, in the order in which they are copied. */
   public Set<VersionId> wanted() {
     return choices.values().stream()
         .map(RetentionSets::wanted)
@@ -166,8 +170,8 @@ public record RetainedVersions(
           .state()
           .references()
           .copiesOf(image.imageId())
-          // Paused copies do not count. Otherwise an account with a share could keep every version
-          // forever.
+          // A paused copy does not protect its source from deletion. Otherwise an account with a
+          // share could keep every version forever.
           .filter(copy -> !(copy.state() instanceof TargetState.Paused))
           .findFirst()
           .map(copy -> "account %s copies it".formatted(copy.account()));
@@ -176,7 +180,10 @@ public record RetainedVersions(
     }
   }
 
-  /** Whether the region's hosts need the image, or its next copy needs it as the older version. */
+  /**
+   * Whether this is the region's newest finished image of the name. Retention keeps that image for
+   * the region's hosts, and as the base of the next copy.
+   */
   public static boolean isNewestOfRegion(ImageVersions named, Image image) {
     return image.isFinished()
         && !ImageVersions.isFailedOrLost(image)
@@ -184,9 +191,9 @@ public record RetainedVersions(
   }
 
   /**
-   * Whether the image's region has nothing newer that is usable. Only a released version replaces a
-   * released one. An unreleased one counts only in a region of the rule, and a withdrawn or
-   * unsigned one never.
+   * Whether the image's region has no usable image of a newer version. A released version is
+   * compared only with released versions. Unreleased versions qualify only in regions that the
+   * replication rule covers; withdrawn and unsigned versions never qualify.
    */
   public static boolean advancesRegion(ImageVersions named, Image image) {
     Version own = Version.of(named.state(), image.version());

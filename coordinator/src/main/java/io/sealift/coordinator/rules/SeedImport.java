@@ -35,8 +35,9 @@ public record SeedImport(Image original, Optional<Image> replaced) {
             .isPresent()) {
       return Optional.empty();
     }
-    // The digest is only a claim, and a repair would give the region the version's bytes. So the
-    // key must be allowed to read the version, or the region must get it anyway.
+    // Allow the seed only if the region is due to get the version anyway, or the access key may
+    // read it. Otherwise an importer could claim the digest, and obtain the real data through a
+    // repair.
     boolean isWanted =
         here.filter(Image::isBeingCreated).isPresent()
             || named
@@ -63,15 +64,18 @@ public record SeedImport(Image original, Optional<Image> replaced) {
   }
 
   /**
-   * Returns the image that ends when the import starts. Without a usable original, a lost image
-   * stays until the import is complete. Otherwise a cancelled import could delete the version, with
-   * its signatures and its rule.
+   * Returns the region's old image if it is to be removed as soon as the seed import starts. If the
+   * version has no usable image, a lost image is kept until the import completes. Otherwise
+   * cancelling the import could delete the version, with its signatures and its replication rule.
    */
   public Optional<Image> replacedAtOnce() {
     return replaced.filter(old -> !old.isFinished() || original.status() == ImageStatus.AVAILABLE);
   }
 
-  /** Refuses to replace another import, or a copy that has another key than the import asks for. */
+  /**
+   * Refuses the seed if the region's image of the version is already being imported, or is being
+   * copied with a different encryption key than {@code key}.
+   */
   void requireReplaceable(ClusterState state, KeyReference key) {
     replaced
         .filter(ImageVersions::isFailedOrLost)

@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Restricts an access key with {@code --allow seed}. It may import only a finished version of its
- * names, into its regions. Such a key is carried to branches, so it must not decide what any host
- * boots. The engine, the check of an import and the routes of its job all ask this type.
+ * Restricts an access key that was created with {@code --allow seed}. The key may only upload
+ * existing, finished versions of the names in its scope, into the regions in its scope. Such keys
+ * travel to branch sites, so they must not be able to change what hosts boot.
  */
 public record SeedKeyPermissions(ClusterState state, AccountId account, AccessScope scope) {
   private static final String FIELD = "authorization";
@@ -58,14 +58,15 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
    *     expired or the region's image is unusable
    */
   public ImportVerdict verdict(ImportRequest request) {
-    // Compares without the version number and boot findings first, so that the refusals below take
-    // precedence. They give better advice.
+    // First compare without the version number and the detected boot facts, because their checks
+    // could throw before the more helpful refusals below.
     ImportVerdict plain =
         compare(request.withVersion(Optional.empty()).withFindings(Optional.empty()));
     RegionId region = new RegionId(request.region());
     requireNoChoices(request);
     if (request.disks().isEmpty()) {
-      // A file's checksum is often public, and must not lead to the digest of a version.
+      // Always ask a seed key for the disks. A lookup by file checksum, which is often public,
+      // would reveal the version's digest.
       return ImportVerdict.of(Outcome.DISKS_NEEDED);
     }
     VersionId version =
@@ -124,7 +125,8 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
   }
 
   /**
-   * Refuses a repeated request token, unless its job is a seed in the scope.
+   * Refuses a repeated request unless the job that its request token created is a seed import
+   * within this access key's scope.
    *
    * @throws RefusedException with {@code NOT_PERMITTED}
    */
@@ -135,8 +137,8 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
   }
 
   /**
-   * Whether the key may show, continue and cancel a job. An import that runs although its version
-   * is finished is a seed. It may be that of another key, so that a new key can continue it.
+   * Whether the seed key may view, resume and cancel the job. This is true for any import of a
+   * finished version within the key's scope, even if another access key started it.
    */
   public boolean sees(CopyJob job) {
     return job.kind() == JobKind.IMPORT
@@ -145,7 +147,10 @@ public record SeedKeyPermissions(ClusterState state, AccountId account, AccessSc
             .isPresent();
   }
 
-  /** Whether the key may show an image whose id it knows. It can never read the disks. */
+  /**
+   * Whether the seed key may look up this image's metadata by id. A seed key can never read an
+   * image's disks.
+   */
   public boolean sees(Image image) {
     return mayFill(image.version(), image.region());
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Decides which signatures of publishers a version keeps. Checking changes nothing. */
+/** Verifies publishers' signatures, and limits how many a version stores. Has no side effects. */
 public record SignatureRules(ImageVersions named) {
   /**
    * The most signatures of one version. Each site gets them with its view, so a stolen key must not
@@ -71,8 +71,9 @@ public record SignatureRules(ImageVersions named) {
   }
 
   /**
-   * Returns the version with this signature too. A key signs a statement once. If the version is
-   * full, a key of the rule displaces the last one that the rule does not name.
+   * Returns the version with the signature added, unless it is a duplicate. At the limit of
+   * signatures, a signature from a key that the replication rule trusts replaces the newest
+   * untrusted signature.
    *
    * @return empty if there is no room
    */

@@ -16,18 +16,25 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** The rules for stacks, in addition to the rules for their copies. */
+/**
+ * Validates requests for a {@link Stack}, the ROS API's form of a multi-region copy. {@link
+ * CopyRules} validates the copies themselves.
+ */
 public record StackRules(ClusterState state, AccountId account) {
   private static final Pattern NAME = Pattern.compile("[\\p{L}0-9][\\p{L}0-9_-]{0,254}");
 
   private static final int LEAST_TIMEOUT = 10;
   private static final int MOST_TIMEOUT = 1440;
 
-  /** The most stacks of one account. A stack can take 100 KB in the memory of every coordinator. */
+  /**
+   * The maximum number of {@link Stack} records of one account. Each can take 100 KB in the memory
+   * of every coordinator.
+   */
   private static final int MAX_STACKS = 200;
 
   /**
-   * Checks a new stack, without its copies.
+   * Validates the name, tags, timeout and resource group of a new {@link Stack}. The copy request
+   * in it is validated separately.
    *
    * @throws RefusedException with {@code INVALID_STACK}, {@code STACK_EXISTS}, {@code
    *     UNKNOWN_REGION} or {@code NO_SUCH_GROUP}
@@ -54,7 +61,7 @@ public record StackRules(ClusterState state, AccountId account) {
     try {
       FieldRules.newTags("Tags", request.tags());
     } catch (RefusedException e) {
-      // ROS has one error for all invalid fields.
+      // Convert the refusal, because the ROS API uses a single error code for all invalid fields.
       throw invalid(e.refusal().field(), e.refusal().text());
     }
     requireTimeout(request.timeoutMinutes());
@@ -68,7 +75,8 @@ public record StackRules(ClusterState state, AccountId account) {
   }
 
   /**
-   * Checks a change of a stack. Its copies cannot change, because they exist already.
+   * Validates an update of a {@link Stack}. The template parameters cannot change, because the
+   * copies that they describe already exist.
    *
    * @throws RefusedException with {@code NO_SUCH_STACK}, {@code STACK_NOT_COMPLETE}, {@code
    *     INVALID_STACK} or {@code STACK_FIXED}
@@ -95,7 +103,8 @@ public record StackRules(ClusterState state, AccountId account) {
   }
 
   /**
-   * Returns one of the account's stacks, in this region if one is given.
+   * Returns the account's {@link Stack} with this id. If a region is given, the stack must be in
+   * it.
    *
    * @throws RefusedException with {@code NO_SUCH_STACK}
    */

@@ -32,8 +32,8 @@ public final class VersionNumbering {
   private VersionNumbering() {}
 
   /**
-   * Returns the version for new content. After a restore, numbers are skipped, because a store that
-   * was not compared yet may hold higher ones.
+   * Returns the next unused version of a name. After a restore, the number jumps ahead, because a
+   * store that has not been read yet may hold versions that the backup lacks.
    *
    * @throws RefusedException with {@code CONFLICT} if the name has no numbers left
    */
@@ -49,8 +49,9 @@ public final class VersionNumbering {
   }
 
   /**
-   * Estimates the highest number that an unknown store may hold. It does not use the time of day,
-   * because the clocks before and after a restore may differ.
+   * Estimates the highest version number in stores that have not been read since a restore or a
+   * loss of the journal; 0 if all were read. The estimate adds a fixed gap to the backup's highest
+   * number, because clocks cannot be trusted across a restore.
    */
   private static int highestUnknown(ClusterState state) {
     return Restore.of(state)
@@ -72,8 +73,8 @@ public final class VersionNumbering {
   }
 
   /**
-   * Whether all stores were read completely since the restore. Never true for a confirmed restore:
-   * its record stays only while a region is not compared.
+   * Whether all stores were read completely since the restore. Always false for a confirmed
+   * restore, because its record exists only while some region still awaits its comparison.
    */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
@@ -85,9 +86,10 @@ public final class VersionNumbering {
   }
 
   /**
-   * Returns the version of an existing image under another name: the newest one if its build is
-   * equal, or else the next. Users also copy several images to one region, and then to another. So
-   * an older version with an equal build counts too, if the target regions have only older ones.
+   * Returns the version for a copy of an image under another name. Reuses that name's newest
+   * version if it has the same build. Also reuses an older version with the same build if the
+   * target regions have neither it nor a newer one, because users copy a series of images region by
+   * region. Otherwise returns a new version.
    */
   static VersionId under(
       ClusterState state, ImageNameId id, Image content, List<RegionId> targets) {
@@ -112,8 +114,8 @@ public final class VersionNumbering {
   }
 
   /**
-   * Returns the version of an image that moves to another name: that of an equal build, or the
-   * next.
+   * Returns the version for a renamed image: a version of the new name that has the same build and
+   * no image in this region, or else a new version.
    */
   static VersionId moved(ClusterState state, ImageNameId id, Image image) {
     ImageVersions named = new ImageVersions(state, id);
@@ -126,7 +128,10 @@ public final class VersionNumbering {
         .orElseGet(() -> next(state, id));
   }
 
-  /** Returns the version, or the next one if the region has an image of it. */
+  /**
+   * Returns {@code wanted}, or a new version number if the region already has an image of {@code
+   * wanted}.
+   */
   static VersionId freeIn(ClusterState state, VersionId wanted, RegionId region) {
     return new ImageVersions(state, wanted.nameId()).in(wanted, region).isEmpty()
         ? wanted

@@ -37,10 +37,10 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
 
   private static final Duration CALL_STEP = Duration.ofMillis(200);
 
-  /** The pause after a step, as a multiple of its duration, because a step blocks the engine. */
+  /** The pause after computing the sites' views, as a multiple of the time that this took. The pause is needed because the computation blocks the engine. */
   private static final int PAUSE_FACTOR = 4;
 
-  /** Caps the pause after a step, so that a revocation still reaches the sites within seconds. */
+  /** Caps the pause between two computations of the sites' views, so that a revocation still reaches the sites within seconds. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
@@ -80,7 +80,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
         });
   }
 
-  /** Answers an agent's claim of its id, unless the claim is old. Ignores all other messages. */
+  /** Answers a machine's request to use an agent id, if this coordinator owns the engine and the request is less than a second old. Ignores all other messages. */
   public void answer(AgentMessage message, Instant at, LiveAgents agents, Instant now) {
     if (message instanceof AgentMessage.IdClaimed claim) {
       var answer = agents.answer(claim, at);
@@ -105,7 +105,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.Journal, AutoClos
     return followed.read(question);
   }
 
-  /** Backups travel on the topics of the views, because each of those reaches one region alone. */
+  /** Returns the channel for backup messages to the sites. It uses the Kafka topics of the views, because only one region can read each of those topics. */
   public ClusterBackups.SiteChannel forBackups(LiveAgents agents, Clock clock) {
     return new ClusterBackups.SiteChannel(
         this::isOwner, region -> agents.isAlive(region, clock.instant()), this::send);

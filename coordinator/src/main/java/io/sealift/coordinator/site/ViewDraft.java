@@ -26,13 +26,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A region's view, split into pages. Only the pages that are sent get signatures. */
+/** A region's view before it is signed, split into hash buckets (pages) that are sent separately. A page is signed only when it is sent. */
 final class ViewDraft {
   private static final int ID_DIGITS = 32;
 
   private record VisibleImage(SiteImage image, List<AccountId> readers) {}
 
-  // Without revocations, a page keeps the id that it had in release 0.1.0.
+  // One hash bucket of the view. An empty list of revocations is omitted from the JSON, so that the content hash stays the same as in release 0.1.0.
   private record Page(
       List<HostAccessKey> accessKeys,
       List<KeyJson> keys,
@@ -47,8 +47,7 @@ final class ViewDraft {
   /**
    * Starts an empty view.
    *
-   * @param salt a secret that all coordinators share. Without it, an account could fill one page
-   *     until it is too large to send, and so hold back all withdrawals
+   * @param salt a secret, shared by all coordinators, for hashing entries into the view's pages. Without it, an account could fill one page until it is too large to send, and so block all updates of the view
    */
   ViewDraft(String salt, JournalHistory history, Optional<Long> maxOfflineSeconds) {
     this.salt = salt;
@@ -80,8 +79,7 @@ final class ViewDraft {
   }
 
   /**
-   * Returns the view's head, with a content hash as the id of each page. The ids also depend on the
-   * signing key, so that a new key signs all pages again.
+   * Returns the view's index, which lists a content hash for each page of the view. The hashes include the signing key, so that all pages are signed and sent again after a key change.
    */
   ViewHead head(TextSigner signer) {
     String signingKey = signer.verifier().encoded().get(0);
@@ -100,7 +98,7 @@ final class ViewDraft {
     return Hashes.sha256Hex(StrictJson.bytes(content)).substring(0, ID_DIGITS);
   }
 
-  /** Returns a page that the head names. */
+  /** Signs the images and revocations in one page of the view, and returns the page for sending. {@code number} and {@code id} must come from {@link #head}. */
   ViewPage page(int number, String id, TextSigner signer) {
     Page page = Objects.requireNonNull(pages.get(number));
     List<SignedRevocations> revocations =

@@ -55,7 +55,7 @@ import java.util.stream.Collectors;
  * cluster's rules, so agents and hosts need not repeat them. Confined to one thread.
  */
 final class ViewProjection {
-  // Without progress and agents, an image's description depends only on the journal.
+  // Uses empty progress and agent data, so that an image's description depends only on the journal.
   private final CatalogReader catalog =
       new CatalogReader(new ProgressAggregator(), new LiveAgents());
   private final CatalogPolicy policy;
@@ -73,8 +73,7 @@ final class ViewProjection {
   }
 
   /**
-   * Returns why the journal may know less than the site, which then keeps its last view. Otherwise
-   * a restore of the head office would take images and access keys from working sites.
+   * Returns the reason not to send the site a new view, if the journal may be missing data that the site has. Otherwise a restore of the head office would remove images and access keys from working sites.
    */
   static Optional<String> whyKept(ClusterState state, RegionId region) {
     if (Restore.isUnconfirmed(state)) {
@@ -89,8 +88,7 @@ final class ViewProjection {
   }
 
   /**
-   * Returns a region's view. Empty while the site keeps its last one, and until the journal has
-   * heard of its key ring: only that report shows whether the store has unknown images.
+   * Computes a region's view. Returns empty if the site must keep its last view, as during a restore. Also empty until the site has first reported its key ring, because until then its store may have images that the journal does not know.
    */
   Optional<ViewDraft> of(ClusterState state, RegionId region) {
     if (!state.regions().contains(region)
@@ -118,8 +116,7 @@ final class ViewProjection {
     state.images().in(region).stream()
         .filter(Image::isFinished)
         .forEach(image -> addImage(state, image, latest, view));
-    // Send the revoked access keys even if there are none, so the site can prove that after a
-    // restore.
+    // Include the list of revoked access keys even if it is empty, so that after a restore the site can prove that none was revoked.
     view.add(Revocations.of(state, Optional.empty()));
     latest.keySet().stream()
         .map(ImageVersions::id)
@@ -147,18 +144,18 @@ final class ViewProjection {
                     policy.transfer(account, region, region).word()));
   }
 
-  /** What the bare name means for one account in a region. */
+  /** The image that a name without a version number, such as {@code web}, resolves to for one account in a region. */
   private record Latest(
       ImageId image, Optional<String> notice, List<Integer> releasedLater, NameHistory history) {}
 
-  /** Adds one entry for the owner, and one for all other accounts that see the image alike. */
+  /** Adds an image to the view: one entry for its owner, and one for each group of accounts that have a share and get identical data about it. */
   private void addImage(
       ClusterState state, Image image, Map<ImageVersions, Optional<Latest>> known, ViewDraft view) {
     ImageVersions named = new ImageVersions(state, image.version().nameId());
     if (!named.in(image.version(), image.region()).equals(Optional.of(image))) {
       return;
     }
-    // Finding the latest version may visit all newer ones, so it must not happen for each image.
+    // Cache the latest version by name and account, because finding it may scan many versions.
     Function<AccountId, Optional<Latest>> asLatest =
         reader ->
             known
@@ -190,8 +187,7 @@ final class ViewProjection {
   }
 
   /**
-   * Returns the name's history of decisions. Uses the owner's versions for every reader. Otherwise
-   * a version that is shared later would look deleted in the entries from before.
+   * Returns the withdrawals and rollbacks of an image name, for hosts that follow it. It considers all of the owner's versions, shared or not, because a version that is shared later would otherwise look deleted.
    */
   private static NameHistory history(ClusterState state, VersionId latest) {
     ImageVersions all = new ImageVersions(state, latest.nameId());
@@ -216,8 +212,7 @@ final class ViewProjection {
     ClusterState state = named.state();
     ImageJson json = catalog.image(state, reader, image.imageId(), Instant.EPOCH).orElseThrow();
     return new SiteImage(
-        // Any host can add holds, which must not make a page too large to send. Sorted tags give
-        // each coordinator the same text.
+        // Omit the holds, because hosts could add enough of them to make the view too large to send. Sort the tags, so that all coordinators produce the same JSON.
         json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
         image.disks(state).map(Snapshot::geometry).toList(),
         OpenEnum.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes all views after each change, and sends the pages that differ. Every coordinator computes
+ * Computes all views after each change, and sends each site the changed parts (pages) of its view. Every coordinator computes
  * them, to tell users which sites are behind. Only the owner of the engine sends: a standby's state
  * may be in the middle of a transaction.
  *
@@ -31,7 +31,7 @@ public final class ViewPublisher {
 
   /** The journal as the engine sees it, between two transactions. */
   public interface Journal {
-    /** Grows with each change that may concern a view. */
+    /** Returns a counter that grows with each journal change that may affect a site's view. */
     long changes();
 
     boolean isOwner();
@@ -39,12 +39,12 @@ public final class ViewPublisher {
     <T> T read(Function<ClusterState, T> question);
   }
 
-  /** Sends a message in order, and returns false if the following ones would fail, too. */
+  /** Sends view messages to a region, preserving their order. {@code send} returns false on an immediate failure, after which the caller should skip its remaining messages. */
   public interface Sender {
     boolean send(RegionId region, ViewMessage message);
   }
 
-  /** Since this time, a running agent has had another view than the wanted one. */
+  /** The backoff state for resending a view that a running agent has not confirmed: the start of the current wait, and the number of resends so far. */
   private record Lag(Instant since, int resends) {}
 
   private final Journal journal;
@@ -72,7 +72,7 @@ public final class ViewPublisher {
   }
 
   /**
-   * Sends the changes, and answers waiting callers. It costs almost nothing while nothing changes.
+   * Sends changed views to the sites, and completes the requests that wait for sites to apply them. It costs almost nothing while nothing changes.
    */
   public void step(Instant now) {
     long asked = known.waiterSequence();
@@ -84,7 +84,7 @@ public final class ViewPublisher {
     boolean resends = forgetLagging(now);
     if (resends || newest != changes || isOwner != wasOwner) {
       Set<RegionId> regions = journal.read(state -> Set.copyOf(state.regions()));
-      // One region at a time, because the engine waits meanwhile.
+      // Read the state separately for each region, because each read blocks the engine.
       regions.forEach(region -> update(region, isOwner, now));
       sent.keySet().retainAll(regions);
       lags.keySet().retainAll(regions);

@@ -33,8 +33,9 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
   }
 
   /**
-   * Whether the key may list and read an image. That does not mean that the account may see it. A
-   * seed key gets no image here, so that code which does not know of such keys shows them nothing.
+   * Whether the scope allows listing and reading the image. The account's own access to the image
+   * must be checked separately. Always false for a seed key, so that seed keys are denied by
+   * default.
    */
   public boolean covers(AccountId holder, Image image) {
     return readsIn(image.region()) && covers(holder, image.version().nameId());
@@ -44,7 +45,10 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
     return !onlySeeds() && covers(region);
   }
 
-  /** Whether the key can only fill existing versions. */
+  /**
+   * Whether this is the scope of a seed key, which may upload existing versions but not create new
+   * ones.
+   */
   public boolean onlySeeds() {
     return allow == KeyPermission.SEED;
   }

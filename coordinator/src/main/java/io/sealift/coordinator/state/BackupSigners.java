@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The public keys that sign the backups of a region's key rings. The first report of a ring fixes
- * its key. The record outlives the ring and the region, because their last backups do.
+ * The public keys that sign the backups of a region's key rings. The first signing key that is
+ * reported for a ring is pinned. The record is kept after the ring or the region is removed, so
+ * that their backups can still be verified.
  *
- * @param signers by the ring's id
+ * @param signers maps each key ring's id to its public signing key
  */
 public record BackupSigners(RegionId region, Map<String, String> signers) implements Entity {
   public static final String KIND = "backup-signers/";

@@ -9,10 +9,10 @@ import java.util.Optional;
 /**
  * The engine's last reading of the wall clock. The journal holds one such record.
  *
- * <p>A step that cannot be undone never trusts the wall clock alone. It counts in {@code
- * EngineTime}, or it waits for the confirmed time. That time runs with the engine's. It follows a
- * jump of the wall clock only after the engine has run as long as the jump was, at most {@link
- * #LONGEST_DOUBT}. A stop of the cluster looks like a jump, and counts as one.
+ * <p>Irreversible steps, such as deletions, never rely on the wall clock alone. They use {@code
+ * EngineTime}, which counts the engine's running time, or the <em>confirmed time</em>, which is the
+ * wall clock without its recent jumps. A jump is accepted once the engine has run for the length of
+ * the jump, or for {@link #LONGEST_DOUBT}. Downtime of the cluster is treated as a jump.
  *
  * @param doubtedSeconds how long the confirmed time has differed from the wall clock
  */
@@ -22,14 +22,14 @@ public record ClockReading(
   public static final String KEY = "engine/clock";
 
   /**
-   * How long a jump of the wall clock stays unconfirmed at most. Equals the shortest waiting period
-   * before a key is destroyed.
+   * The longest time that the engine distrusts the wall clock after the clock has jumped. Equals
+   * the shortest waiting period before a key is destroyed.
    */
   private static final Duration LONGEST_DOUBT = Duration.ofDays(7);
 
   /**
-   * How often a reading is journaled. A new owner of the engine loses at most this much of the
-   * engine's time.
+   * How often the clock reading is written to the journal. After a failover, the engine's count of
+   * elapsed time falls behind by at most this much.
    */
   private static final Duration INTERVAL = Duration.ofMinutes(5);
 
@@ -44,7 +44,10 @@ public record ClockReading(
     return state.find(ClockReading.class, KEY);
   }
 
-  /** Returns the reading that the journal must hold now. It changes rarely. */
+  /**
+   * Returns the clock reading to store in the journal. This is the previous reading, unless {@link
+   * #INTERVAL} has passed or the wall clock has jumped.
+   */
   public static ClockReading next(Entities state, Instant engineTime, Instant now) {
     ClockReading fresh = new ClockReading(engineTime, now, now, 0);
     ClockReading last = of(state).orElse(fresh);
@@ -55,9 +58,8 @@ public record ClockReading(
       return last;
     }
     Instant expected = last.confirmed.plus(passed);
-    // A large jump restarts the wait for confirmation. Small ones do not, or nightly stops would
-    // never be
-    // confirmed.
+    // Only a large clock jump restarts the wait before the wall clock is trusted again. Otherwise a
+    // cluster that is shut down every night would never trust its clock.
     Duration doubted =
         step.compareTo(LONGEST_DOUBT) > 0 ? Duration.ZERO : passed.plusSeconds(last.doubtedSeconds);
     Duration gap = Duration.between(expected, now).abs();
@@ -67,8 +69,8 @@ public record ClockReading(
   }
 
   /**
-   * Returns the wall clock's time if the last reading confirms it, and else the nearest time that
-   * it confirms. That is at most two intervals too late.
+   * Returns {@code now}, clamped to the range from the last trusted time in the journal to two
+   * {@link #INTERVAL}s later, so that a jump of the wall clock has little effect.
    */
   public static Instant confirmed(Entities state, Instant now) {
     Instant from = of(state).map(ClockReading::confirmed).orElse(now);
@@ -76,7 +78,10 @@ public record ClockReading(
     return Collections.max(List.of(from, Collections.min(List.of(now, until))));
   }
 
-  /** How far the wall clock was ahead of the confirmed time. */
+  /**
+   * Returns the size of the clock jump that is not yet trusted: the wall-clock time minus the
+   * trusted time.
+   */
   public Duration jump() {
     return Duration.between(confirmed, wallClock);
   }

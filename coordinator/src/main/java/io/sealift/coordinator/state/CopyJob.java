@@ -58,7 +58,10 @@ public record CopyJob(
     return KIND + jobId;
   }
 
-  /** Returns the digest of the job's image, while one of its targets has that image. */
+  /**
+   * Returns the digest of the image that the job creates. Empty if the images of all its targets
+   * have failed or were deleted.
+   */
   public Optional<ImageDigest> digest(Entities state) {
     return targets.stream()
         .flatMap(region -> state.target(new TargetId(jobId, region)).stream())
@@ -66,7 +69,10 @@ public record CopyJob(
         .findFirst();
   }
 
-  /** Returns the request with the job's token, while the journal keeps it. */
+  /**
+   * Returns the idempotency record of the request that created this job. Empty once that record has
+   * expired.
+   */
   public Optional<AcceptedRequest> request(Entities cluster) {
     return cluster.find(AcceptedRequest.class, AcceptedRequest.key(account, requestToken));
   }

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param phase whether the task is published, or waits to be published again
  * @param phaseSince when the task was published. For a parked task, it is not published again
  *     before this time. This is {@code EngineTime}, which differs from the time of day.
- * @param outage the outage that has blocked the task since the last attempt without one
+ * @param outage the outage that currently blocks the task, if any
  */
 @JsonTypeName("task")
 @RecordBuilder
@@ -59,7 +59,7 @@ public record CopyTask(
   }
 
   /**
-   * Whether an outage blocks the task. A task that an agent has only handed back does not count,
+   * Whether an outage blocks the task. False if an agent has merely returned the task unfinished,
    * because the target's other tasks may still succeed.
    */
   public boolean isBlocked() {
@@ -71,7 +71,7 @@ public record CopyTask(
     return outage.filter(by -> by.code() == FailureCode.STALLED).isPresent();
   }
 
-  /** Returns the task without its outage, because its attempt makes progress. */
+  /** Returns a copy with the outage cleared, for use when an attempt makes progress again. */
   public CopyTask withoutOutage() {
     return withOutage(Optional.empty());
   }
@@ -84,7 +84,10 @@ public record CopyTask(
     return with().phase(Phase.PARKED).phaseSince(notBefore).outage(Optional.empty()).build();
   }
 
-  /** Returns the task, not to be published again before the given time because of an outage. */
+  /**
+   * Returns a copy that records the outage, and that is not published again before {@code
+   * notBefore}.
+   */
   public CopyTask blockedBy(Outage by, Instant notBefore) {
     return parked(notBefore).withOutage(Optional.of(by));
   }

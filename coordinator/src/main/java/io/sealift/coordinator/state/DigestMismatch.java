@@ -8,8 +8,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A report that a snapshot's region has sent wrong bytes. It cannot be proven, because either side
- * may lie. So it changes only where this reporter reads, and never the status of the snapshot.
+ * A report that data from a snapshot did not match its digest. Either the sender or the reporter
+ * may be lying, so the report only makes this reporter prefer other sources. It never changes the
+ * snapshot's status.
  */
 @JsonTypeName("mismatch")
 public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant since)
@@ -17,7 +18,8 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
   public static final String KIND = "mismatch/";
 
   /**
-   * A region that copies for an account, or one of the account's access keys.
+   * The party that reported a digest mismatch: a region that was copying for the account, or a
+   * client with one of the account's access keys.
    *
    * @param name as messages show it: {@code region south}
    */
@@ -52,7 +54,10 @@ public record DigestMismatch(SnapshotId snapshotId, Reporter reporter, Instant s
     return reporter.key(snapshotId);
   }
 
-  /** Whether a region or an access key has reported the image for its owner's account. */
+  /**
+   * Whether a digest mismatch was reported for any disk of the image on behalf of the image's own
+   * account.
+   */
   public static boolean isReportedByOwner(Entities state, Image image) {
     return image.snapshots().stream()
         .flatMap(disk -> of(state, disk).stream())

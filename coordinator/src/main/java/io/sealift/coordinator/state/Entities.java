@@ -51,7 +51,7 @@ public abstract class Entities {
     return find(key).filter(type::isInstance).map(type::cast);
   }
 
-  // The following methods take an id, or its text from a request.
+  // The following lookups accept either a typed id or the id as a string from a request.
 
   public Optional<Account> account(Object id) {
     return find(Account.class, Account.KIND + id);
@@ -86,8 +86,8 @@ public abstract class Entities {
   }
 
   /**
-   * Returns the state of a key that cannot be used. Empty if the key is enabled, or unknown: then
-   * its region's key service decides.
+   * Returns the state of an encryption key if that state forbids its use. Empty if the key is
+   * enabled, or if the journal does not know it; the region's key service checks unknown keys.
    */
   public Optional<KeyState> unusable(KeyReference key) {
     return key(key)
@@ -120,7 +120,10 @@ public abstract class Entities {
     return entities.size();
   }
 
-  /** Returns the entities with this prefix, which starts with a whole kind, ordered by key. */
+  /**
+   * Returns the entities with keys that start with the prefix, ordered by key. The prefix must
+   * include the entity kind and its slash, such as {@code image/}.
+   */
   public NavigableMap<String, Entity> byPrefix(String prefix) {
     return entities.byPrefix(prefix);
   }

@@ -66,8 +66,8 @@ public sealed interface Entity
   String key();
 
   /**
-   * The rights that this object gives to running work, for example to copies of an image. A change
-   * that withdraws a right ends the work that needs it.
+   * Returns the access rights that this entity provides, such as the use of an enabled key or a
+   * share. If an update removes a right, the running work that depends on it is stopped.
    */
   default Set<AccessRight> rights() {
     return Set.of();

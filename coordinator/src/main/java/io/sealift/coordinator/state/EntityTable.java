@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entities by key. Each kind is sorted only from its first read in order. Few clusters ever
- * need this for images, snapshots, jobs or targets, and a hash table finds them faster. Not
- * thread-safe, not even for reading.
+ * Stores entities by key, with one map for each entity kind. Each map starts as a hash map for fast
+ * lookups, and is converted to a sorted map on its first prefix scan. Not thread-safe, not even for
+ * reading.
  */
 final class EntityTable {
   private final Map<String, Map<String, Entity>> kinds = new HashMap<>();
@@ -33,7 +33,10 @@ final class EntityTable {
     return tableOf(key).get(key);
   }
 
-  /** Returns a live view of the entities with this prefix, which starts with a whole kind. */
+  /**
+   * Returns a live view of the entities with keys that start with the prefix. The prefix must
+   * include the entity kind and its slash, such as {@code image/}.
+   */
   NavigableMap<String, Entity> byPrefix(String prefix) {
     Map<String, Entity> table = tableOf(prefix);
     NavigableMap<String, Entity> sorted =

@@ -10,7 +10,7 @@ import java.util.Optional;
  * reports of its comparisons.
  *
  * @param at the time of the restore
- * @param highestVersion as in {@link Restore}
+ * @param highestVersion the highest version number of any image in the backup; 0 if there is none
  */
 public record FinishedRestore(Instant at, List<RegionId> regions, int highestVersion)
     implements Entity {

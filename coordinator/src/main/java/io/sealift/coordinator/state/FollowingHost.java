@@ -13,7 +13,8 @@ import java.util.List;
  * The last report of a host that follows an image.
  *
  * @param account the host's account; the followed name may belong to another account that shares it
- * @param heardAt in {@code EngineTime}, so that a stop of the cluster makes no host silent
+ * @param heardAt when the report arrived, in {@code EngineTime}, so that the cluster's downtime
+ *     does not make reports look overdue
  */
 @JsonTypeName("follower")
 public record FollowingHost(
@@ -35,7 +36,7 @@ public record FollowingHost(
     return List.copyOf(state.all(FollowingHost.class, KIND + account + "/"));
   }
 
-  /** Returns an account's hosts for a name, by region and name. */
+  /** Returns the account's hosts that follow this image name, ordered by region and host name. */
   public static List<FollowingHost> of(Entities state, AccountId account, ImageNameId nameId) {
     return List.copyOf(state.all(FollowingHost.class, prefix(account, nameId)));
   }
@@ -66,8 +67,9 @@ public record FollowingHost(
   }
 
   /**
-   * Returns the {@code EngineTime} up to which the host's reports could arrive: when its site went
-   * offline, or else the last clock reading.
+   * Returns the time against which the age of the host's report is measured: the moment that its
+   * site went offline, or else the engine's last clock reading. The result is in {@code
+   * EngineTime}.
    */
   public Instant knownUntil(Entities state) {
     return RegionAbsence.of(state, report.region())

@@ -3,8 +3,9 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 
 /**
- * The highest version number of a name that a site has proved to be used after a restore. It is no
- * part of {@link NameRecord#deletedUpTo}, because versions up to this number may still come back.
+ * The highest version number of an image name that a site has proved to be in use after a restore.
+ * New versions get higher numbers. It is separate from {@link NameRecord#deletedUpTo}, because
+ * these versions were not deleted, and may still be recovered.
  */
 @JsonTypeName("used-number")
 public record HighestUsedVersion(ImageNameId id, int number) implements Entity {
@@ -15,7 +16,10 @@ public record HighestUsedVersion(ImageNameId id, int number) implements Entity {
     return KIND + id;
   }
 
-  /** Returns the highest version number that a site has proved for the name; 0 if there is none. */
+  /**
+   * Returns the name's highest version number that a site has proved to be in use after a restore;
+   * 0 if there is none.
+   */
   public static int of(Entities state, ImageNameId id) {
     return state
         .find(HighestUsedVersion.class, KIND + id)

@@ -119,8 +119,8 @@ public record Image(
   }
 
   /**
-   * Returns the image's digest, or empty if the image has failed. See also {@link
-   * #onlyClaimsDigest}.
+   * Returns the image's digest, or empty if the image has failed. The digest of an unfinished
+   * import is not verified yet.
    */
   public Optional<ImageDigest> digest(Entities state) {
     List<DiskDigest> found = disks(state).map(Snapshot::digest).toList();
@@ -128,8 +128,8 @@ public record Image(
   }
 
   /**
-   * Whether the image is an import that has not ended. Anybody can claim a digest, so it does not
-   * count as having these bytes. A copy does, because its source had them.
+   * Whether the image is an unfinished import, so that its digest is only the client's unverified
+   * claim. An unfinished copy has a verified digest from its source.
    */
   public boolean onlyClaimsDigest() {
     return !isFinished() && source.isEmpty();

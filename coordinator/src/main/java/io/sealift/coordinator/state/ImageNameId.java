@@ -13,7 +13,7 @@ public record ImageNameId(AccountId account, String name) implements Comparable<
       Comparator.comparing(ImageNameId::account).thenComparing(ImageNameId::name);
 
   public ImageNameId {
-    // The name is a part of the journal's keys.
+    // Reject slashes, because the name becomes one part of slash-separated journal keys.
     if (name.isEmpty() || name.contains("/")) {
       throw new IllegalArgumentException("a name must not be empty or contain '/'");
     }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Attributes that not every image has. An image without a profile has none of them. The profile is
- * deleted with its image.
+ * The optional attributes of an image: its deprecation status, operating system and hardware
+ * features. This record may be absent, and is deleted with its image.
  */
 @RecordBuilder
 public record ImageProfile(ImageId imageId, Status status, Traits traits)
@@ -30,10 +30,10 @@ public record ImageProfile(ImageId imageId, Status status, Traits traits)
   }
 
   /**
-   * Whether an ECS client has deprecated this image. That also withdraws its version, and a release
-   * ends both. But the version's status cannot replace this one: ECS deprecates one region's image
-   * at a time, refuses to do so twice, and forbids to copy or share it. A version that a rollback
-   * has withdrawn can still be copied and shared by its number, for example to examine it.
+   * Whether an ECS client has deprecated this image. Deprecating an image also withdraws its
+   * version, and releasing the version undoes both changes. The two states are stored separately
+   * because they differ: deprecation applies to one region's image and forbids copying and sharing
+   * it, while a withdrawn version can still be copied and shared.
    */
   public enum Status {
     CURRENT,
@@ -65,7 +65,8 @@ public record ImageProfile(ImageId imageId, Status status, Traits traits)
     }
 
     /**
-     * Returns {@code windows} for a platform of Windows. An image without a type counts as Linux.
+     * Returns the OS type {@code windows} for a Windows platform. Otherwise empty, which means
+     * Linux.
      */
     public static Optional<String> osTypeOf(Optional<String> platform) {
       return platform.filter(Build::isWindows).map(name -> "windows");

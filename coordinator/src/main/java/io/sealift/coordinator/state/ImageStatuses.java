@@ -11,7 +11,10 @@ import java.util.Set;
  * store does not rewrite every image.
  */
 public final class ImageStatuses {
-  /** The values of {@link Image#status}. */
+  /**
+   * The statuses that the journal stores in {@link Image#status}. All others are derived on
+   * reading.
+   */
   public static final Set<ImageStatus> RECORDED =
       Collections.unmodifiableSet(
           EnumSet.of(

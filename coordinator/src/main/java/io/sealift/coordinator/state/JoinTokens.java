@@ -17,11 +17,11 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
   public static final String KIND = "join-tokens/";
 
   /**
-   * One token.
+   * The stored record of one join token.
    *
    * @param id the SHA-256 of the token
    * @param createdWith the access key of the administrator
-   * @param usedBy the SHA-256 of the public key that has got a certificate
+   * @param usedBy the SHA-256 of the public key of the machine that has used the token
    * @param imagesOf the account of the machine's login; empty for no login
    * @param accessKeyId the key of that login, after the token's use
    */

@@ -5,7 +5,11 @@ import io.sealift.protocol.message.JournalPosition;
 import java.time.Instant;
 import java.util.List;
 
-/** Counts the journal's changes. See {@link JournalPosition}. */
+/**
+ * A counter of the journal's changes, with the id of the term (one coordinator's ownership of the
+ * engine) in which it last advanced. Both go into a {@link JournalPosition}, which is used to
+ * detect lost journal records.
+ */
 public record JournalRevision(String term, long revision) implements Entity {
   public static final String KEY = "engine/revision";
 

@@ -18,7 +18,7 @@ public record KeyAlias(RegionId region, AccountId account, String name, KeyId ke
   /** The command line and the console show names without this prefix. */
   public static final String PREFIX = "alias/";
 
-  /** The names of the keys that each region has for itself. */
+  /** Maps the reserved key names to the two built-in keys that every region has. */
   public static final Map<String, KeyReference> OF_REGIONS =
       Map.of("default", KeyReference.DEFAULT, "service", KeyReference.SERVICE);
 

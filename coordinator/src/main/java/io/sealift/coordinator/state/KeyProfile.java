@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Attributes of a customer key that its region does not need.
+ * The attributes of a customer key that only the journal stores, because the region's key service
+ * does not need them.
  *
  * @param deletionProtected whether the key must not be scheduled for deletion
  * @param protectionDescription the owner's note on that protection

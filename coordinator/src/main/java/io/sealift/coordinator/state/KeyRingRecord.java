@@ -10,12 +10,15 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The only key ring that the agents of a region may use.
+ * Records which key ring the agents of a region must use, and whether that ring is missing or
+ * outdated.
  *
  * @param ringId empty until an agent reports a ring, and again after the ring was given up
- * @param givenUpAt when an administrator last gave up the ring, or some of its keys
+ * @param givenUpAt when an administrator last declared the ring, or some of its keys, permanently
+ *     lost
  * @param problem set while an agent lacks the ring, or some of its keys
- * @param storeKeys the keys that only the store names
+ * @param storeKeys the keys that manifests in the store refer to, but that the journal and the ring
+ *     lack
  */
 @JsonTypeName("key-ring")
 @RecordBuilder

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The keys and versions that manifests in a region's store name, but that neither the journal nor
- * the key ring had. Either the ring is outdated, or these manifests are damaged: only the key could
- * tell.
+ * The encryption keys and key versions that manifests in a region's store refer to, but that
+ * neither the journal nor the key ring contains. Either the ring is outdated or the manifests are
+ * damaged; without the key, the two cases cannot be told apart.
  *
  * @param needed at most one entry for each key
  * @param gone the keys that were given up or destroyed, oldest first. Their files may stay in the
@@ -21,7 +21,10 @@ public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
   /** The most keys in each list, because an agent could report keys that do not exist. */
   private static final int MAX_KEYS = 1_000;
 
-  /** The highest version of a key that the store names, and one snapshot that names it. */
+  /**
+   * A missing key, with its highest version that a manifest refers to, and one example of a
+   * snapshot that needs it.
+   */
   public record NeededKey(KeyId keyId, int version, SnapshotId snapshotId) {}
 
   public MissingStoreKeys {
@@ -34,7 +37,10 @@ public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
     return needed.stream().filter(entry -> entry.keyId().equals(key)).findFirst();
   }
 
-  /** Adds an entry, unless the key's entry has at least this version. */
+  /**
+   * Returns a copy that lists this key version as missing, unless the same or a higher version of
+   * the key is already listed.
+   */
   public MissingStoreKeys with(NeededKey more) {
     return find(more.keyId()).filter(entry -> entry.version() >= more.version()).isPresent()
         ? this
@@ -48,7 +54,10 @@ public record MissingStoreKeys(List<NeededKey> needed, List<KeyId> gone) {
         needed.stream().filter(entry -> !entry.keyId().equals(key)).toList(), gone);
   }
 
-  /** Removes the key's entry, and remembers that no ring has to have this key. */
+  /**
+   * Returns a copy that lists the key as permanently gone instead of needed, so that its absence no
+   * longer makes the key ring outdated.
+   */
   public MissingStoreKeys withGone(KeyId key) {
     return new MissingStoreKeys(
         without(key).needed, Stream.concat(gone.stream(), Stream.of(key)).distinct().toList());

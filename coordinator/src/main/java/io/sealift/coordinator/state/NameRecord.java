@@ -9,14 +9,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The facts about a name that its images do not hold. A name with one version usually has no
- * record. The record of a name is never removed, so that no number is given twice, and no withdrawn
- * build comes back.
+ * The state of an image name as a whole: its replication rule, used version numbers and withdrawn
+ * builds. A name with one version usually has no record. The record is never removed, so that no
+ * version number is reused, and no withdrawn build is imported again.
  *
  * @param deletedUpTo the highest number that was deleted while it was the newest; 0 if there is
  *     none
  * @param withdrawn in the order of their withdrawal, also if their versions are deleted
- * @param decided absent until a decision follows the release of the first version
+ * @param decided the counter of releases and withdrawals; absent while only the first version has
+ *     been released
  */
 @JsonTypeName("name")
 public record NameRecord(
@@ -69,10 +70,10 @@ public record NameRecord(
   }
 
   /**
-   * Counts a decision. The sequence keeps up with the clock, so that it does not repeat itself if
-   * Kafka's disk is put back to an earlier state.
+   * Returns a copy with the sequence number advanced for a release or withdrawal. The number is at
+   * least the current epoch second, so that it is not reused if Kafka's data is rolled back.
    *
-   * @param takenBack the version that hosts must leave for an older one; 0 if there is none
+   * @param takenBack the number of the version that hosts must roll back from; 0 if there is none
    */
   public NameRecord afterDecision(Instant now, int takenBack) {
     DecisionCounter last = decided.orElse(DecisionCounter.NOTHING);
@@ -92,14 +93,17 @@ public record NameRecord(
     return withdrawn.stream().anyMatch(entry -> entry.number() == number);
   }
 
-  /** Returns the numbers under which this build is withdrawn. */
+  /** Returns the numbers of the withdrawn versions that have this build. */
   public Stream<Integer> withdrawnAs(Build build) {
     return withdrawn.stream()
         .filter(entry -> entry.build().isSameAs(build))
         .map(WithdrawnBuild::number);
   }
 
-  /** Replaces the withdrawn builds of one version. With none, they may be imported again. */
+  /**
+   * Returns a copy that records these builds as withdrawn for the version number. An empty stream
+   * clears the version's entries, so that its builds may be imported again.
+   */
   public NameRecord withWithdrawn(int number, Stream<Build> builds) {
     return new NameRecord(
         id,

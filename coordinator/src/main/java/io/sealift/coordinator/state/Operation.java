@@ -118,7 +118,8 @@ public record Operation(
    * Compare the catalogue of a region with its store and key ring, and correct it.
    *
    * @param newer the snapshots that were finished while it runs. The agent's list may lack them
-   * @param automatic whether it began because a key became usable that an earlier one needed
+   * @param automatic whether the engine started this rebuild because a key that an earlier rebuild
+   *     needed became usable
    * @param adopt the unsigned entries that the administrator adopts, and that were not found yet
    * @param foundUnsigned whether it has skipped an entry that an administrator could adopt
    */
@@ -159,7 +160,8 @@ public record Operation(
   }
 
   /**
-   * Give up a region's key ring, or the keys and versions that it lacks.
+   * Declares a region's key ring, or the keys and key versions that the ring lacks, permanently
+   * lost.
    *
    * @param lines the lost keys and images, up to a limit
    */

@@ -8,8 +8,8 @@ import io.sealift.model.SnapshotId;
  * A snapshot to be deleted from its region's store. The record is removed once the agents confirm
  * the deletion.
  *
- * @param unfinished whether the journal never asked for its manifest. If the store has a manifest
- *     nevertheless, the journal was rolled back, and agents keep the files
+ * @param unfinished true if, according to the journal, the snapshot was never committed. If agents
+ *     find a manifest anyway, the journal was rolled back, and they keep the files
  */
 @JsonTypeName("garbage")
 public record PendingSnapshotDeletion(RegionId region, SnapshotId snapshotId, boolean unfinished)

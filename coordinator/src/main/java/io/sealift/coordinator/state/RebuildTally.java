@@ -70,7 +70,10 @@ public record RebuildTally(
     return lines.contains(line);
   }
 
-  /** Adds a line about something that went well. Half of the report stays free for problems. */
+  /**
+   * Adds an informational line to the rebuild's report, unless the report is half full. The other
+   * half is reserved for problems.
+   */
   public RebuildTally withNote(String line) {
     return lines.size() < MAX_LINES / 2 ? withLine(line) : withUnlisted(unlisted + 1);
   }

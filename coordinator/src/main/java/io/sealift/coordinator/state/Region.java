@@ -9,9 +9,9 @@ import java.util.Optional;
  * A region of the cluster. The record stays after the region's removal, so that neither a setting
  * nor an old certificate brings it back.
  *
- * @param generation 1 or more, and higher each time that the name is added again, or its machine is
- *     replaced
- * @param replacedAt when an administrator last gave up its machine
+ * @param generation starts at 1, and grows when the region is added again or its machine is
+ *     replaced, which invalidates older certificates
+ * @param replacedAt when an administrator last replaced the region's machine
  */
 public record Region(RegionId region, int generation, Status status, Optional<Instant> replacedAt)
     implements Entity {

@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Exists while a region has no running agent, so that its last contact survives a restart.
+ * Records that a region has no running agent. It is stored in the journal, so that the time of the
+ * last contact survives a coordinator's restart.
  *
  * @param since the start in {@code EngineTime}, which leaves out stops and jumps of the clock
  * @param lastContact the time of day; empty if the engine's owner has never heard the region
  * @param notedSeconds the length of the absence when it last exceeded a rule's maximum wait
- * @param program the release of the agent that was heard last; empty like the last contact
+ * @param program the Sealift release of the agent that was heard last; empty if none was heard
  */
 public record RegionAbsence(
     RegionId region,
@@ -28,7 +29,10 @@ public record RegionAbsence(
     return state.find(RegionAbsence.class, KIND + region);
   }
 
-  /** Returns the absences that keep images from a region: its own, and those of its hubs. */
+  /**
+   * Returns the absence records of the region and of its hubs. Any of these absences prevents
+   * copies to the region.
+   */
   public static Stream<RegionAbsence> onRouteTo(Entities state, RegionId region) {
     return Stream.concat(
         of(state, region).stream(),

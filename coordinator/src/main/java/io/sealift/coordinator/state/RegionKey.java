@@ -36,8 +36,9 @@ public record RegionKey(
   }
 
   /**
-   * Returns the key with the description that its ring has reported. If the ring lacks versions, it
-   * cannot have created new ones, so the known versions stay.
+   * Returns a copy updated with the key metadata that an agent has reported. While the key ring
+   * lacks versions of this key, the journal's version history is kept, because such a ring cannot
+   * rotate the key.
    */
   public RegionKey described(KeyDescription reported) {
     return new RegionKey(
@@ -48,7 +49,7 @@ public record RegionKey(
         lostVersions);
   }
 
-  /** Returns the key while its ring lacks these versions. */
+  /** Returns a copy that marks these key versions as missing from the region's key ring. */
   public RegionKey lacking(List<Integer> versions) {
     return new RegionKey(
         description,
@@ -58,7 +59,7 @@ public record RegionKey(
         lostVersions);
   }
 
-  /** Returns the key after its missing versions were given up. */
+  /** Returns a copy that marks all missing key versions as permanently lost. */
   public RegionKey givenUp() {
     return new RegionKey(
         description,
@@ -69,10 +70,11 @@ public record RegionKey(
   }
 
   /**
-   * Returns the key after its ring has destroyed it. The record stays, so that a ring from a backup
-   * destroys the key again.
+   * Returns a copy that marks the key as destroyed. The record stays in the journal, so that the
+   * key is destroyed again if a key ring is restored from a backup.
    *
-   * @param revision must not be less than that of the key in any ring
+   * @param revision the key's change counter; must be at least its value in any copy of the key
+   *     ring
    */
   public RegionKey destroyed(long revision, Instant now) {
     Instant deletedAt = description.deletionAt().filter(now::isAfter).orElse(now);
@@ -88,7 +90,7 @@ public record RegionKey(
         versions().toList());
   }
 
-  /** Whether no version is left. Users no longer see such a key. */
+  /** Whether all versions of the key are destroyed or lost. Such a key is hidden from users. */
   public boolean isDestroyed() {
     return lostVersions.size() >= description.version();
   }
@@ -121,7 +123,10 @@ public record RegionKey(
     return !isDestroyed() && (isOfRegion() || description.owner().equals(Optional.of(account)));
   }
 
-  /** Returns the key after the versions above its newest one, up to {@code last}, were given up. */
+  /**
+   * Returns a copy with the key's version raised to {@code last}, and all added versions marked as
+   * permanently lost.
+   */
   public RegionKey lostUpTo(int last, Instant now) {
     int first = description.version() + 1;
     KeyRotation before = description.rotation().orElse(KeyRotation.NONE);

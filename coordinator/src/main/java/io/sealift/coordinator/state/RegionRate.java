@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.DirectiveMessage;
 import java.time.Instant;
@@ -11,11 +12,15 @@ import java.util.Optional;
  * @param bytesPerSecond 0 for off, absent for no limit
  * @param agents how many agents share it
  */
+@JsonTypeName("region-rate")
 public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int agents)
     implements Entity {
   public static final String KIND = "region-rate/";
 
-  /** Several segments run even at a low rate, so that a slow copy leaves the rate to others. */
+  /**
+   * How many segments may be copied concurrently even under a low rate limit, so that other copies
+   * can use the bandwidth that a slow copy leaves idle.
+   */
   private static final int SEVERAL = 4;
 
   public static RegionRate of(Entities state, RegionId region) {
@@ -24,7 +29,10 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
         .orElseGet(() -> new RegionRate(region, Optional.empty(), 1));
   }
 
-  /** Returns the rate at this time of day. Only agents that can have a segment get a share. */
+  /**
+   * Returns the region's rate limit at this time, from its bandwidth calendar. The limit is divided
+   * among no more agents than there are concurrent segments.
+   */
   public static RegionRate at(
       Entities state, RegionId region, int agents, int dispatchedSegments, Instant now) {
     RegionRate whole =
@@ -53,8 +61,8 @@ public record RegionRate(RegionId region, Optional<Long> bytesPerSecond, int age
   }
 
   /**
-   * Returns how many segments may run at once. Each gets at least the lowest rate, so that it ends
-   * before its ticket expires.
+   * Returns how many segments may run at once. Each segment must get at least {@link
+   * RateLimit#LOWEST}, so that it finishes before its ticket expires.
    */
   public int segmentsAtOnce() {
     return bytesPerSecond

@@ -5,7 +5,7 @@ import io.sealift.protocol.api.BandwidthCalendar;
 import java.util.Optional;
 
 /**
- * How a region receives from others, and how long it works alone.
+ * The settings of a region: its hub, its bandwidth calendar and its offline limit.
  *
  * @param via the hub from which it fetches all images
  * @param maxOfflineSeconds how long it serves its hosts without a coordinator; empty for no limit

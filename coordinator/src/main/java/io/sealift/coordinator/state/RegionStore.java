@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The only store that the agents of a region may use.
+ * Records which store the agents of a region must use, and whether that store is missing.
  *
  * @param clusterId the same for all regions
  * @param missing set while the region's agents cannot find the store

@@ -10,15 +10,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The bytes that a region has received from other regions, for copies that have ended. The journal
- * keeps them, because a month outlasts restarts, archived jobs and Prometheus' retention.
+ * The bytes that a region has received from other regions, for copies that have ended. The monthly
+ * totals are stored in the journal, so that they survive restarts, the archiving of jobs and
+ * Prometheus' retention limit.
  *
  * @param bytesByMonth by calendar month in UTC, as {@code 2027-01}
  */
 public record RegionTraffic(RegionId region, Map<String, Long> bytesByMonth) implements Entity {
   public static final String KIND = "region-traffic/";
 
-  /** Users see two months. More are kept, so that a month from a wrong clock evicts neither. */
+  /**
+   * How many monthly totals are kept. Only two are shown; the spare entries prevent totals dated by
+   * a wrong clock from evicting those two.
+   */
   private static final int KEPT_MONTHS = 6;
 
   /** Caps a month's total, so that the numbers that a site reports cannot overflow it. */

@@ -45,7 +45,7 @@ public record ReplicationRule(
     List<RegionId> excluded)
     implements ReplicationRuleBuilder.With {
 
-  /** The values of a new rule that its request leaves out. */
+  /** The default values for the fields that the request for a new rule omits. */
   public static final ReplicationRule DEFAULTS =
       new ReplicationRule(
           false,
@@ -71,7 +71,10 @@ public record ReplicationRule(
   /** A region of the rule, and the key that encrypts the rule's future copies there. */
   public record Target(RegionId region, KeyReference keyReference) {}
 
-  /** Returns the rule's key that has made a signature. */
+  /**
+   * Returns the trusted publisher key that made the signature. Empty if this rule does not trust
+   * the signer.
+   */
   public Optional<PublisherKey> signerOf(PublisherSignature signature) {
     return trust.stream().filter(key -> key.fingerprint().equals(signature.signer())).findFirst();
   }

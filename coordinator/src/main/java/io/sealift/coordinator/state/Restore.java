@@ -34,10 +34,16 @@ public record Restore(
     implements Entity, RestoreBuilder.With {
   public static final String KEY = "engine/restore";
 
-  /** Tells users why work waits in a region that a restore {@link #awaitsComparison}. */
+  /**
+   * The message for work that waits because its region's store has not been compared with the
+   * restored journal yet.
+   */
   public static final String WAITS = "the region has not reported its images since the restore";
 
-  /** One region may have lost its view together with the head office, and one may lie. */
+  /**
+   * The minimum number of regions that must send their revocation lists before the lists count as
+   * complete. Three tolerate one region that has lost its data and one that lies.
+   */
   private static final int QUORUM = 3;
 
   public Restore {
@@ -64,8 +70,8 @@ public record Restore(
   }
 
   /**
-   * Whether the journal may be outdated about this region. No work starts there, and nothing is
-   * deleted.
+   * Whether the region's store has not been compared with the journal since a restore. Until then,
+   * no work starts in the region, and nothing is deleted there.
    */
   public static boolean awaitsComparison(Entities state, RegionId region) {
     return of(state).filter(restore -> !restore.compared.contains(region)).isPresent();
@@ -100,9 +106,9 @@ public record Restore(
   }
 
   /**
-   * Whether the silence of these regions about a revocation counts as evidence. A site can prove a
-   * revocation, but not its absence, because it may show an older list. So all regions must have
-   * shown their lists, and there must be at least {@link #QUORUM} of them.
+   * Whether the revocation lists from these regions can be treated as complete. A single site may
+   * send an outdated list, so all of the regions must have sent theirs, and there must be at least
+   * {@link #QUORUM} regions.
    */
   public boolean hasQuorum(Collection<RegionId> regions) {
     return regions.size() >= QUORUM
@@ -116,8 +122,9 @@ public record Restore(
   }
 
   /**
-   * Returns the time for a restore of this {@link JournalRevision#journal}. Sites and hosts order
-   * journals by their times, so it must be later even if a clock was wrong.
+   * Returns the timestamp for a new restore: {@code now}, but always later than {@code journal},
+   * the previous journal's creation time in epoch milliseconds. Sites and hosts order journals by
+   * this timestamp, so it must increase even if a clock was wrong.
    */
   public static Instant timeAfter(long journal, Instant now) {
     return now.toEpochMilli() > journal ? now : Instant.ofEpochMilli(journal + 1);

@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The last revocations of access keys, or those of one name's builds and shares. Sites keep a
- * signed copy, and show it to a head office that has lost decisions. Two lists are merged subject
- * by subject, and the later entry wins, so the order in which sites answer does not matter.
+ * A revocation list: either of access keys, or of one image name's withdrawn builds and removed
+ * shares. Sites keep a signed copy, and send it back if the journal has lost records. When lists
+ * are merged, the later entry for each object wins, so the order in which sites answer does not
+ * matter.
  *
  * @param name empty for the list of the access keys
  * @param entries at most one for each subject, the newest first
@@ -34,7 +35,7 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   }
 
   /**
-   * The last decision about one subject.
+   * The most recent revocation or reinstatement of one access key, share or build.
    *
    * @param id of the access key or the share, or a hash of the build
    * @param build with the number of its version; only for {@link Kind#BUILD}
@@ -56,8 +57,8 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   /**
    * Records that a site's signed list has brought back a revocation which the journal had lost.
    *
-   * @param subject as {@code confirm-restore} lists it
-   * @param journal the {@link JournalRevision#journal} that took the proof
+   * @param subject the revoked object's name, as {@code confirm-restore} shows it
+   * @param journal identifies the restored journal by its {@link JournalRevision#journal} timestamp
    */
   public record Recovery(String subject, RegionId provedBy, long journal) {}
 
@@ -70,12 +71,15 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     return state.find(Revocations.class, none.key()).orElse(none);
   }
 
-  /** Returns the list of the access keys and the lists of all names. */
+  /** Returns all revocation lists: the one for access keys, and one for each image name. */
   public static List<Revocations> all(Entities state) {
     return List.copyOf(state.all(Revocations.class, KIND));
   }
 
-  /** Returns the entries that sites have brought back since the last restore. */
+  /**
+   * Returns the revocations that the journal had lost, and that were recovered from sites since the
+   * last restore.
+   */
   public Stream<Entry> recovered(Entities state) {
     long journal = JournalRevision.journal(state);
     return entries.stream()
@@ -92,8 +96,8 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
   }
 
   /**
-   * Adds an entry, and replaces any other one about the same subject. In a full list, the oldest of
-   * its kind drops out.
+   * Returns a copy with the entry added, replacing any entry for the same object. Beyond {@link
+   * #MOST} entries of that kind, the oldest is evicted.
    */
   public Revocations with(Entry added) {
     List<Entry> all = new ArrayList<>(entries);
@@ -109,7 +113,10 @@ public record Revocations(Optional<ImageNameId> name, List<Entry> entries) imple
     return entries.size() >= MOST;
   }
 
-  /** Returns the JSON that sites keep. It does not name the sites that have given proofs. */
+  /**
+   * Serializes the list as the JSON that sites store, omitting which site each entry was recovered
+   * from.
+   */
   public String text() {
     List<Entry> shown = entries.stream().map(entry -> entry.with(Optional.empty())).toList();
     return StrictJson.text(new Revocations(name, shown));

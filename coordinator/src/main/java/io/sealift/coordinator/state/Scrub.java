@@ -40,7 +40,10 @@ public record Scrub(
     }
   }
 
-  /** A segment in the order of a pass. Its snapshot may have been deleted. */
+  /**
+   * The cursor of a scrub pass, which visits segments by snapshot creation time, snapshot id and
+   * segment number. The cursor stays valid if its snapshot is deleted.
+   */
   public record Position(Instant createdAt, SnapshotId snapshotId, int segment) {
     public static Position of(Snapshot snapshot, int segment) {
       return new Position(snapshot.createdAt(), snapshot.snapshotId(), segment);

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Lets another account read a name, a version or a single image. It ends with the last image that
- * it covers.
+ * Lets another account read a name, a version or a single image. The share is removed when the last
+ * image that it covers is deleted.
  *
  * @param id random, so that the tickets of a withdrawn share do not work under a new one
  */
@@ -63,14 +63,17 @@ public record Share(String id, Subject subject, AccountId account, Instant since
   }
 
   /**
-   * Returns the shares of an image, or those of a name and of all its versions, ordered by account.
-   * A version counts as its name.
+   * Returns shares ordered by account. For an image subject, these are the shares of that image.
+   * For a name or version subject, they are the shares of the name and of all its versions.
    */
   public static List<Share> under(Entities state, Subject subject) {
     return List.copyOf(state.all(Share.class, subject.keyPrefix()));
   }
 
-  /** Like {@link #under}, but also returns those that wait for the confirmation of a restore. */
+  /**
+   * Returns the shares of an image, or of a name and its versions, including shares that are
+   * suspended until a restore is confirmed.
+   */
   public static List<Share> withSuspended(Entities state, Subject subject) {
     return Stream.concat(
             under(state, subject).stream(),

@@ -75,7 +75,10 @@ public record Snapshot(
     return committed.map(data -> SnapshotCheck.of(data, digest));
   }
 
-  /** Returns the part that the agents of a copy need. The snapshot must be prepared. */
+  /**
+   * Returns the reference that agents use to read this snapshot as the source of a copy. The
+   * snapshot must have passed its preflight.
+   */
   public SourceSnapshot asSource() {
     return new SourceSnapshot(region, snapshotId, prepared.orElseThrow().sealId());
   }
@@ -85,22 +88,25 @@ public record Snapshot(
   }
 
   /**
-   * Returns the snapshot with its durable manifest. It becomes available only with its whole
-   * target.
+   * Returns a copy that records the written manifest and the transferred bytes. The status stays
+   * unchanged until all disks of the target are committed.
    */
   public Snapshot committed(CommittedSnapshot durable, long transferred) {
     return withCommitted(Optional.of(durable)).withTransferredBytes(transferred);
   }
 
   /**
-   * Returns the finished snapshot of a repair, with the name, job and source of the one that it
+   * Returns this repaired snapshot with the name, job and source of the broken snapshot that it
    * replaces.
    */
   public Snapshot inPlaceOf(Snapshot old) {
     return with().name(old.name).jobId(old.jobId).source(old.source).build();
   }
 
-  /** Returns the snapshot as a copy of another one with the same plain bytes. */
+  /**
+   * Returns this snapshot with its source changed to {@code other}, which must have the same plain
+   * bytes.
+   */
   public Snapshot copiedFrom(SourceSnapshot other) {
     return withSource(Optional.of(other));
   }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Attributes that not every snapshot has. The profile is deleted with its snapshot.
+ * The optional attributes of a snapshot, such as its description and tags. This record is deleted
+ * with its snapshot.
  *
  * @param retentionDays how long the owner wants to keep the snapshot; empty means without limit
  */

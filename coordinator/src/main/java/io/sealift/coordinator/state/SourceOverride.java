@@ -14,7 +14,9 @@ import java.util.Optional;
  * @param copy the copy that the target reads there; empty while it waits for the hub
  */
 public record SourceOverride(RegionId via, Optional<HubCopy> copy) {
-  /** The hub's disks in the target's order, with their images and keys. */
+  /**
+   * The hub's snapshots that a target reads, in disk order, with their images and encryption keys.
+   */
   public record HubCopy(List<SnapshotId> disks, List<ImageId> images, List<KeyReference> keys) {}
 
   public static SourceOverride waitingFor(RegionId hub) {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
@@ -9,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A multi-region copy as the ROS interface shows it: a name for one job. The job holds the
- * progress.
+ * A stack of the ROS (Resource Orchestration Service) API: a named wrapper around one job that
+ * copies an image to several regions. The job holds the progress.
  *
  * @param region the region of the source image
  * @param tags tags of the stack itself, not of its images
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param template the body of its template, if the client sent one
  */
 @RecordBuilder
+@JsonTypeName("stack")
 public record Stack(
     String stackId,
     AccountId account,
@@ -47,17 +49,20 @@ public record Stack(
     DONE
   }
 
-  /** What the owner did with a stack. */
+  /** The kind of the owner's last change to a {@link Stack}. */
   public enum ChangeType {
     UPDATED,
-    /** The stack is shown for some more time, because clients wait until it is deleted. */
+    /**
+     * The owner has deleted the stack. Its record stays visible for a while, because clients poll
+     * for the deleted status.
+     */
     DELETED
   }
 
   /**
-   * A change of a stack.
+   * The owner's last update or deletion of a {@link Stack}.
    *
-   * @param at in the engine's time
+   * @param at when the change was made, in {@code EngineTime}
    */
   public record Change(ChangeType act, Instant at) {}
 

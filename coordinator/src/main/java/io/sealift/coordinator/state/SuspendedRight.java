@@ -6,8 +6,8 @@ import io.sealift.model.RegionId;
 import java.util.List;
 
 /**
- * A right from a backup. It may have been withdrawn after the backup, so it does not work until an
- * administrator confirms the restore.
+ * An access key, share or region that was restored from a backup. It may have been revoked after
+ * the backup, so it does not work until an administrator confirms the restore.
  */
 public sealed interface SuspendedRight extends Entity {
   String KIND = "suspended/";
@@ -26,7 +26,10 @@ public sealed interface SuspendedRight extends Entity {
     return List.copyOf(state.all(SuspendedRight.class, KIND));
   }
 
-  /** An access key that was enabled. Its account keeps it as a disabled key. */
+  /**
+   * An access key that was enabled in the backup. The key is stored as disabled until the restore
+   * is confirmed.
+   */
   @JsonTypeName("suspended-access-key")
   record AccessKey(AccountId account, String accessKeyId) implements SuspendedRight {
     @Override

@@ -85,7 +85,9 @@ public record TargetCopy(
     return image(cluster).flatMap(image -> image.digest(cluster));
   }
 
-  /** Returns the name under which the target reports wrong bytes. */
+  /**
+   * Returns the identity (account and region) under which this target reports digest mismatches.
+   */
   public DigestMismatch.Reporter reporter() {
     return DigestMismatch.Reporter.ofRegion(account, region);
   }
@@ -104,7 +106,10 @@ public record TargetCopy(
         .map(SourceOverride::via);
   }
 
-  /** The hub's copy, while the target reads it. */
+  /**
+   * Returns the snapshots at the hub that this target copies from. Empty if the target reads no
+   * hub, or has ended.
+   */
   public Optional<SourceOverride.HubCopy> hubCopy() {
     return state.isEnd() ? Optional.empty() : hop.flatMap(SourceOverride::copy);
   }
@@ -113,7 +118,10 @@ public record TargetCopy(
     return withFailedAttempts(failedAttempts + 1);
   }
 
-  /** Returns the target for another round, which starts from the beginning with new snapshots. */
+  /**
+   * Returns the target for a user's retry, which starts from the beginning with the given new
+   * snapshots.
+   */
   public TargetCopy nextRound(List<SnapshotId> others, TargetState changed) {
     return with().snapshots(others).state(changed).round(round + 1).build();
   }

@@ -23,14 +23,17 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
   }
 
   /**
-   * Whether a name's rule must release and delete nothing, because the name is held or a restore is
-   * unconfirmed.
+   * Whether the name's replication rule must not release or delete versions, because an
+   * administrator has yet to confirm a restore, or the images that a rebuild added to the name.
    */
   public static boolean isHeld(Entities state, ImageNameId id) {
     return Restore.isUnconfirmed(state) || state.find(KIND + id).isPresent();
   }
 
-  /** Returns since when a restore or a name waits for a confirmation. Empty if none does. */
+  /**
+   * Returns the time of the unconfirmed restore, or else of the oldest rebuild that added
+   * unconfirmed images. Empty if nothing awaits an administrator's confirmation.
+   */
   public static Optional<Instant> waitingSince(Entities state) {
     return Restore.of(state)
         .filter(restore -> !restore.confirmed())

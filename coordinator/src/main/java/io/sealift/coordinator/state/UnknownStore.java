@@ -1,13 +1,14 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.RegionId;
 
 /**
- * A region's store already had snapshots when this journal first heard of the region. So the
- * journal that knew them is lost, or the region was added again. Rules copy nothing to the region
- * until a rebuild leaves no entry to adopt, and removes this record. Unknown snapshots that appear
- * later do not create it.
+ * Marks a region if its store already contained snapshots when the region first connected. This
+ * happens if an earlier journal was lost, or the region was added again. Replication rules copy
+ * nothing to the region until a rebuild has accounted for these snapshots and removed the marker.
  */
+@JsonTypeName("unknown-store")
 public record UnknownStore(RegionId region) implements Entity {
   public static final String KIND = "unknown-store/";
 

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
@@ -7,11 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A region's store has snapshots that a rebuild could not read, because their keys could not be
- * used. The region is rebuilt again as soon as one of these keys can.
+ * Records that a rebuild could not read some snapshots in a region's store, because their
+ * encryption keys were unusable. The rebuild runs again as soon as one of these keys becomes
+ * usable.
  *
  * @param due whether the key ring has a needed key that only a rebuild can add to the journal
  */
+@JsonTypeName("unread-snapshots")
 public record UnreadSnapshots(RegionId region, List<KeyId> keys, boolean due) implements Entity {
   public static final String KIND = "unread-snapshots/";
 

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Why a finished image or snapshot cannot be used. Every list and every refusal follows this rule.
- * The first cause counts: lost, damaged, unreachable, key missing, key disabled.
+ * Why a finished image or snapshot cannot be used. Listings and error messages both use this type.
+ * If several causes apply, the first in this order is reported: lost, damaged, unreachable, key
+ * missing, key disabled.
  *
  * @param reason one line for users. It names no key, because other accounts may see the image
  */
@@ -44,8 +45,8 @@ public record UnusableReason(ImageStatus status, String reason) {
   }
 
   /**
-   * Returns the reason for a lost snapshot. After a restore, a repaired copy of the snapshot may be
-   * in the store. Its manifest can be read only when the key is usable again.
+   * Returns the reason to show for a lost snapshot. If a rebuild has skipped snapshots with the
+   * same unusable key, the message says that the data may still be among them.
    */
   private static UnusableReason lost(Entities state, RegionId region, KeyReference key) {
     return new UnusableReason(

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The status of a version. It exists as long as one of its images does. A version without a record
- * is released.
+ * The release status and metadata of an image version. The record exists as long as one of the
+ * version's images does. A version without a record counts as released.
  *
  * @param label free text of the user, such as a build number
  * @param importer empty if it was not imported, or is a copy from another account
@@ -62,7 +62,8 @@ public record Version(
    */
   public enum Status {
     /**
-     * The version's import runs, or another version is the candidate. Regions may get it already.
+     * The version is still being imported, or waits while another version is the release candidate.
+     * It may already be copied to regions.
      */
     WAITING,
     /** The one version that is being copied for its release. */
@@ -145,7 +146,10 @@ public record Version(
     return withPinned(other).withExpiredAt(other ? Map.of() : expiredAt);
   }
 
-  /** Replaces or removes the job for a region. */
+  /**
+   * Sets the replication rule's last copy job for a region, or removes it if {@code other} is
+   * empty.
+   */
   public Version withCopy(RegionId region, Optional<Copy> other) {
     return withCopies(
         Stream.concat(copies.stream().filter(copy -> !copy.region().equals(region)), other.stream())

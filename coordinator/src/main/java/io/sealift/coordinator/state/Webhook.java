@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * A URL that is notified of problems and releases, with its queue of undelivered events.
  *
  * @param origin the URL's scheme, host and port; the rest is a secret
- * @param announced the problems with a queued start, but no queued end
+ * @param announced the problems for which a {@code PROBLEM_BEGAN} event was queued, but no {@code
+ *     PROBLEM_ENDED} yet
  * @param failure why the last try failed, while events are pending
  */
 @RecordBuilder
@@ -26,10 +27,13 @@ public record Webhook(
     implements Entity, WebhookBuilder.With {
   public static final String KIND = "webhook/";
 
-  /** Limits both lists, so that the record fits into a message. The oldest events are dropped. */
+  /**
+   * The maximum number of announced problems and of pending events, so that the record fits into a
+   * Kafka message. The oldest events are dropped.
+   */
   public static final int MOST = 200;
 
-  /** One line of a message. Receivers get these fields. */
+  /** One event in a webhook notification. Its fields are sent to the webhook's receiver. */
   public record Event(
       EventType type, Instant at, Optional<Problem> problem, Optional<String> version) {}
 

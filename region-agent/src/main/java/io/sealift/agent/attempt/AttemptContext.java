@@ -51,7 +51,8 @@ public final class AttemptContext implements StopSignal {
   private volatile boolean isUploading;
 
   /**
-   * @param trace the attempt's span
+   * Creates the context of one attempt at the task {@code head}.
+ * @param trace the attempt's tracing span
    */
   public AttemptContext(
       Dependencies dependencies,
@@ -75,7 +76,7 @@ public final class AttemptContext implements StopSignal {
     return attempt;
   }
 
-  /** The attempt's span, for requests to other agents. */
+  /** The attempt's tracing span, to propagate in requests to other agents. */
   public TraceParent trace() {
     return trace;
   }
@@ -85,7 +86,7 @@ public final class AttemptContext implements StopSignal {
   }
 
   /**
-   * Returns a ticket of the task, if agents accept it.
+   * Checks that the coordinator key which signed the ticket is still trusted, and returns the ticket.
    *
    * @throws FailureException with {@code NO_TICKET} if the ticket's signer is no longer known
    */
@@ -101,7 +102,7 @@ public final class AttemptContext implements StopSignal {
     return dependencies.directives().rateLimiter(head.jobId());
   }
 
-  /** The limit of the whole region for pulls from this source. */
+  /** Returns the region-wide bandwidth limiter for fetching data from this source region. */
   public RegionRateLimiter regionLimit(RegionId source) {
     return dependencies.directives().limitFrom(source);
   }
@@ -111,7 +112,7 @@ public final class AttemptContext implements StopSignal {
     markAlive();
   }
 
-  /** Shows that the attempt does not hang, for work that must not be stopped in the middle. */
+  /** Signals to the hang detection that the attempt is still working. Unlike {@link #check}, it never throws, so it suits work that must not be interrupted. */
   public void markAlive() {
     isAlive = true;
   }
@@ -155,12 +156,12 @@ public final class AttemptContext implements StopSignal {
     }
   }
 
-  /** Describes the attempt in the agent's message about all its attempts. */
+  /** Returns this attempt's entry for the agent's periodic progress report. */
   RunningAttempt progress() {
     return new RunningAttempt(head, attempt, bytesDone);
   }
 
-  /** Returns whether the attempt has worked or waited properly since the last call. */
+  /** Returns whether the attempt has called {@link #markAlive} since the last call of this method, and resets that flag. */
   boolean wasAlive() {
     boolean was = isAlive;
     if (was) {
@@ -192,7 +193,7 @@ public final class AttemptContext implements StopSignal {
   }
 
   /**
-   * The failure code of a hang. After {@code STALLED}, the next attempt avoids the older version.
+   * Returns the failure code to report if this attempt hangs: {@code STORE_UNAVAILABLE} during an upload to the store, or else {@code STALLED}, which makes the next attempt copy without the older version.
    */
   FailureCode hangCode() {
     return isUploading ? FailureCode.STORE_UNAVAILABLE : FailureCode.STALLED;

@@ -14,8 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A fair semaphore that limits how many attempts run at once. Some attempts with a rate limit do
- * not count, nor do attempts that were given up. A job's limit may change while its attempts hold
+ * A fair semaphore that limits how many attempts run at once. A fixed number of rate-limited attempts may run without using a slot. Hung attempts that were given up use none either. A job's limit may change while its attempts hold
  * slots. Slots are granted in the order of the requests. Safe for use by many threads.
  */
 public final class CopySlots {
@@ -30,7 +29,7 @@ public final class CopySlots {
   /**
    * Creates one or more slots.
    *
-   * @param mostBeside how many attempts with a rate limit do not count
+   * @param mostBeside how many rate-limited attempts may run without using a slot
    * @param isLimited whether a job has a rate limit now; must not block
    */
   public CopySlots(int count, int mostBeside, Predicate<CopyJobId> isLimited) {
@@ -42,7 +41,7 @@ public final class CopySlots {
     this.isLimited = isLimited;
   }
 
-  /** Returns the number of free slots. It is negative for a while after a limit was removed. */
+  /** Returns the number of free slots. It can be negative after a job's rate limit was removed, because that job's running attempts then start to use slots. */
   public synchronized int free() {
     long beside = working().filter(isLimited).limit(mostBeside).count();
     return count + (int) beside - held();

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * parameter. Safe for use by many threads.
  */
 public final class LinkConnectionScaler {
-  /** The most connections to one region, unless more attempts pull from it. */
+  /** The maximum number of connections to one source region. Only the first connection of each attempt may exceed it. */
   public static final int MAX = 32;
 
   /**
@@ -36,7 +36,7 @@ public final class LinkConnectionScaler {
 
   private final Semaphore further;
 
-  /** The attempts that have parts which no connection pulls yet, with their jobs. Oldest first. */
+  /** The attempts that could use one more connection, each mapped to its job. Oldest first. */
   private final Map<AttemptId, CopyJobId> eager = new LinkedHashMap<>();
 
   private int used;
@@ -47,16 +47,16 @@ public final class LinkConnectionScaler {
   private long bytes;
 
   /**
-   * A link without connections.
+   * Creates the scaler for one link, with no connections open.
    *
-   * @param further one permit for each connection beside the first ones of the attempts. All links
+   * @param further one permit for each connection beyond an attempt's first one. All links
    *     of an agent share them, because each connection needs memory
    */
   public LinkConnectionScaler(Semaphore further) {
     this.further = further;
   }
 
-  /** Whether one connection per attempt may be too few. True until the first answer. */
+  /** Whether the link's round-trip time is so long that an attempt may need several connections. True until the first measurement. */
   public synchronized boolean hasHighLatency() {
     return roundTripNanos >= LONG_NANOS;
   }
@@ -80,7 +80,7 @@ public final class LinkConnectionScaler {
   }
 
   /**
-   * Records that each part of the attempt has a connection, so further connections go to other
+   * Records that the attempt has no use for more connections, so further connections go to other
    * attempts.
    */
   public synchronized void markSaturated(AttemptId attempt) {
@@ -88,8 +88,7 @@ public final class LinkConnectionScaler {
   }
 
   /**
-   * Counts one more connection of the attempt, if the link needs it. A job's oldest attempt gets
-   * all of them. So its attempts do not end at the same time, and the link is never idle.
+   * Reserves an extra connection for the attempt if the link needs one, and returns whether it did. Only a job's oldest attempt gets extra connections, so that the job's attempts end at different times and the link is never idle.
    */
   public synchronized boolean add(AttemptId attempt) {
     CopyJobId job = eager.get(attempt);
@@ -113,7 +112,7 @@ public final class LinkConnectionScaler {
   }
 
   /**
-   * Records bytes that arrived.
+   * Records that {@code count} bytes arrived at the time {@code nanos}, and updates the number of connections that the link needs.
    *
    * @param tripNanos the round trip of their connection
    */

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * engine publishes its task again, and its slots are free. Safe for use by many threads.
  */
 public final class RunningAttempts {
-  /** The time between two calls of {@link #watch}. */
+  /** How often {@link #watch} must be called to detect hung attempts. */
   public static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
   private static final Logger LOGGER = LoggerFactory.getLogger(RunningAttempts.class);
@@ -42,7 +42,7 @@ public final class RunningAttempts {
     final Runnable freeSlot;
     final Thread thread = Thread.currentThread();
 
-    /** Confined to the watching thread. */
+    /** How long the attempt has shown no activity. Only the watchdog thread uses it. */
     Duration silence = Duration.ZERO;
 
     Attempt(AttemptContext context, Optional<SnapshotId> base, Runnable freeSlot) {
@@ -137,7 +137,7 @@ public final class RunningAttempts {
   }
 
   /**
-   * Fails if one more attempt at the task would only cost another thread.
+   * Refuses a new attempt if earlier attempts at its task still hang, because it would probably block one more thread.
    *
    * @throws FailureException with {@code STALLED} if two attempts at the task still hang
    */

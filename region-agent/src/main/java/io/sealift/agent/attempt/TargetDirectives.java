@@ -64,18 +64,18 @@ public final class TargetDirectives {
   }
 
   /**
-   * Records that the directive with this key needs a newer release. It may be a stop or a limit.
+   * Records that the directive with this Kafka record key can only be read by a newer release. The affected copies then stop, because the directive may be a cancel or a rate limit.
    */
   public void hold(String key, NewerReleaseException why) {
     unusable.put(key, String.valueOf(why.getMessage()));
   }
 
-  /** Ends {@link #hold}, because the directive was removed. */
+  /** Unblocks the copies that an unreadable directive with this Kafka record key has stopped. Called when the directive is removed. */
   public void release(String key) {
     unusable.remove(key);
   }
 
-  /** Explains why the agent has no directive about its store. */
+  /** Returns a status message that explains why the agent has not learned yet which store belongs to its region. */
   public String whyNoStore() {
     @Nullable String needs = unusable.get(DirectiveMessage.StoreAccepted.KIND + region);
     return needs == null
@@ -96,7 +96,7 @@ public final class TargetDirectives {
     }
   }
 
-  /** The limit for pulls from a region. Those within this region have none. */
+  /** Returns the bandwidth limiter for fetching from a source region. Copies within this region are unlimited. */
   public RegionRateLimiter limitFrom(RegionId source) {
     return source.equals(region) ? new RegionRateLimiter() : regionLimit;
   }
@@ -116,7 +116,7 @@ public final class TargetDirectives {
   }
 
   /**
-   * Must be called when an attempt for the job has ended. A limited target keeps its rate limiter,
+   * Drops the job's rate limiter if its target has no limit; call it after each attempt. A limited target keeps its rate limiter,
    * because the limit also holds between attempts.
    */
   public void attemptEnded(CopyJobId job) {

@@ -27,14 +27,12 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
   static final int CONNECTION_BYTES = 4 * BLOCK_BYTES;
 
   /**
-   * The heap that one upload or download needs: that of an attempt with two connections. Bytes that
-   * have arrived wait in direct memory.
+   * The heap that one upload or download needs: as much as an attempt with two connections. Received bytes are queued off-heap, so they do not count.
    */
   static final int USER_BYTES = ATTEMPT_BYTES + 2 * CONNECTION_BYTES;
 
   /**
-   * How many attempts may run in addition to the slots: those with a rate limit, and one that is
-   * ready to start or runs on a long link.
+   * How many attempts may run in addition to the slots: the rate-limited attempts, and one attempt that is prefetched or uses a high-latency link.
    */
   private static final int BESIDE_SLOTS = AgentMessage.LIMITED_BESIDE_SLOTS + 1;
 
@@ -76,7 +74,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
   }
 
   /**
-   * The requests of read sessions that may run at once. They have a separate limit, so that a VM
+   * Returns how many random-access reads from image servers may run at once. They have a separate limit, so that a VM
    * does not wait for a slow export.
    */
   public int reads() {
@@ -84,8 +82,7 @@ public record TransferMemoryBudget(long heapBytes, int wantedSlots) {
   }
 
   /**
-   * The wanted slots, or fewer if the heap is too small for them. The documented heap sizes must
-   * suffice also with the serial collector, which reports a thirtieth less than {@code -Xmx}.
+   * Returns the configured number of slots, or fewer if the heap is too small for them. The formula allows for the serial garbage collector, which reports about 3 % less heap than {@code -Xmx}.
    */
   public int slots() {
     long attempts = copies() * 15 / 16 / (ATTEMPT_BYTES + CONNECTION_BYTES);

@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** The head office's backups at this site, and the one that is arriving. Confined to one thread. */
+/** Receives backups of the head office piece by piece, and stores them at this site. Confined to one thread. */
 final class HeadOfficeBackupReceiver {
   private final BackupDirectory directory;
   private final InstantSource clock;
@@ -52,8 +52,7 @@ final class HeadOfficeBackupReceiver {
   }
 
   /**
-   * Stores a backup that is complete. After a failure it stays in memory for the next call, so a
-   * full disk costs no traffic.
+   * Writes the received backup to disk once it is complete. If the write fails, the backup stays in memory for the next call, so it need not be sent again.
    *
    * @param look whether to read the directory even if nothing has arrived
    */

@@ -45,7 +45,7 @@ public final class SiteBackups implements AutoCloseable {
   private final InstantSource clock;
   private final BackgroundScheduler timer = new BackgroundScheduler("backups");
 
-  // Only the last message of each kind waits, so a flood needs no memory.
+  // Only the newest pending message of each kind is kept, so a flood of messages cannot fill the memory.
   private final AtomicReference<Optional<RecoveryKeys>> wanted =
       new AtomicReference<>(Optional.empty());
   private final AtomicReference<Optional<ViewMessage.BackupPiece>> piece =
@@ -96,7 +96,7 @@ public final class SiteBackups implements AutoCloseable {
   void check() {
     boolean isRepetition = checks++ % QUIET_CHECKS == 0;
     Optional<KeyRingCopy> copy = copy();
-    // Answer only if the ring exists: on an unmounted disk, the pinned key would seem missing.
+    // Answer a backup request only if the key ring exists. If its disk is not mounted, the pinned recovery key would wrongly seem to be missing.
     Optional<KeyRingSaved> saved =
         copy.flatMap(own -> wanted.getAndSet(Optional.empty()).flatMap(keys -> save(own, keys)));
     Optional<PublicRecoveryKey> pinned = Optional.empty();
@@ -133,7 +133,7 @@ public final class SiteBackups implements AutoCloseable {
     try {
       return ring.copy();
     } catch (KmsException e) {
-      // The status of the key ring names the cause.
+      // Not logged here, because the key ring's monitor already reports the failure.
       return Optional.empty();
     }
   }

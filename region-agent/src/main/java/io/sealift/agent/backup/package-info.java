@@ -1,6 +1,5 @@
 /**
- * Sends the key ring's backups to the head office, and keeps those of the head office. The
- * coordinator decides when.
+ * Sends the key ring's backups to the head office, and stores the head office's backups at this site. A coordinator triggers both transfers.
  */
 @NullMarked
 package io.sealift.agent.backup;

@@ -1,4 +1,4 @@
-/** The certificates of the control port, which agents pin. Stores nothing. */
+/** The self-signed TLS certificates with which agents authenticate each other on the control port. Peers pin them by SHA-256. They are never written to disk. */
 @NullMarked
 package io.sealift.agent.certificate;
 

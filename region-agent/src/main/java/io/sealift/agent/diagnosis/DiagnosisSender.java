@@ -19,27 +19,26 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Decides when an agent checks itself and tells the head office. Checks of the network and reports
- * cost traffic, so they need a reason and a budget. One thread calls {@link #step}; any thread may
+ * Decides when an agent runs its health checks and sends the results to the head office. Network checks and reports cost traffic, so they run only on request or after a change, and token buckets limit them. One thread calls {@link #step}; any thread may
  * call the rest.
  */
 public final class DiagnosisSender {
   private static final Duration LOOK = Duration.ofMinutes(1);
   private static final int UNASKED_LOG_CHARACTERS = 4_000;
 
-  /** About what the handshakes of one check of the network cost. */
+  /** The estimated traffic of one network check, in bytes, which its handshakes cause. */
   private static final int NETWORK_BYTES = 24 << 10;
 
   /** The agent that is diagnosed. */
   public interface DiagnosedAgent {
     boolean isCutOff();
 
-    /** The checks that cost no traffic. */
+    /** Runs the local health checks, which cause no network traffic. */
     List<CheckResult> checkMachine() throws InterruptedException;
 
     List<CheckResult> checkNetwork() throws InterruptedException;
 
-    /** Returns whether Kafka has taken the report. */
+    /** Sends the report, and returns whether Kafka has acknowledged it. */
     boolean deliver(SiteDiagnosed report) throws InterruptedException;
   }
 
@@ -77,7 +76,7 @@ public final class DiagnosisSender {
     }
   }
 
-  /** Runs the checks and reports that are due. The time comes from a steady clock. */
+  /** Runs the checks and reports that are due. {@code steady} is the current time of a monotonic clock. */
   public void step(Instant steady) throws InterruptedException {
     boolean isCutOff = agent.isCutOff();
     long request = wanted;
@@ -156,7 +155,7 @@ public final class DiagnosisSender {
         DiagnosticState.tail(notes.log(), logCharacters));
   }
 
-  /** Reports why the agent ends, because it cannot be asked afterwards. */
+  /** Reports a fatal error to the head office before the agent exits, because the head office cannot request a diagnosis afterwards. */
   public void failed(String reason) throws InterruptedException {
     Optional<UntrustedText> failure = Optional.of(notebook.redaction().quote(reason));
     notebook.change(notes -> notes.withFailure(failure));

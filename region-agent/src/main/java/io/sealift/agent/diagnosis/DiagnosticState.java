@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The diagnostic state that an agent saves for its next start and for the doctor. The file has no
+ * The diagnostic state that an agent saves for its next start and for {@code sealift doctor}. The file has no
  * secret, and may be deleted.
  *
- * @param aliveAt renewed each minute, so it dates a crash
+ * @param aliveAt updated each minute, so it gives the approximate time of a crash
  * @param failure why the agent could not continue
- * @param reportedFailure keeps a service that fails at each start from reporting each time
- * @param answered the last request that got its answer
+ * @param reportedFailure the last failure sent to the head office, so that a restart loop reports it only once
+ * @param answered the id of the last diagnosis request that was answered
  * @param sources the agents that this site must reach
  */
 @RecordBuilder
@@ -39,7 +39,7 @@ public record DiagnosticState(
     List<UntrustedText> log)
     implements DiagnosticStateBuilder.With {
 
-  /** Empty if the file is missing or damaged. */
+  /** Reads the saved state. Returns empty if the file is missing or damaged. */
   public static Optional<DiagnosticState> read(Path file) {
     return StateFile.of(file, DiagnosticState.class).readOrEmpty();
   }
@@ -82,7 +82,7 @@ public record DiagnosticState(
     return hasEnded ? Cause.SHUT_DOWN : Cause.POWER_LOST;
   }
 
-  /** Adds an absence, or prolongs the last one. A row of failed starts is one absence. */
+  /** Returns this state with a period of downtime added, or merged into the last period if it continues that one. Consecutive failed starts form one period. */
   DiagnosticState away(AwayPeriod period) {
     Deque<AwayPeriod> all = new ArrayDeque<>(absences);
     AwayPeriod last = all.peekLast();
@@ -108,7 +108,7 @@ public record DiagnosticState(
         && ProcessHandle.of(pid).isPresent();
   }
 
-  /** Returns the newest lines that fit. */
+  /** Returns the newest log lines that together have at most this many characters. */
   static List<UntrustedText> tail(List<UntrustedText> lines, int characters) {
     int first = lines.size();
     int left = characters;

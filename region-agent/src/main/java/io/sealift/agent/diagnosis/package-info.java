@@ -1,6 +1,5 @@
 /**
- * Tells the head office the doctor's result, the recent log, and why the agent was away. The checks
- * are elsewhere.
+ * Reports an agent's health check results, its recent log, and the causes of its downtime to the head office. Other packages implement the checks.
  */
 @NullMarked
 package io.sealift.agent.diagnosis;

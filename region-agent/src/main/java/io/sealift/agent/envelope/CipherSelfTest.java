@@ -44,7 +44,7 @@ public record CipherSelfTest(String engineName, double bytesPerSecond) {
   }
 
   /**
-   * Many small messages make the JIT compile code that a few large ones do not. Ends when whole
+   * Warms up the cipher with many small messages, because a few large ones do not trigger JIT compilation. Ends when whole
    * blocks are fast, or after 5 s.
    */
   private static void warmUp(TestRun rounds) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The data key (DEK) of one sealed content. Its 32 bytes exist unencrypted only in this object, and
+ * The data key (DEK) of one snapshot. Its 32 bytes exist unencrypted only in this object, and
  * {@link #close} wipes them.
  *
  * <p>This package derives segment keys and manifest keys from it. Only {@link #withBytes} gives

@@ -65,7 +65,7 @@ public record Manifest(
     return segments.stream().mapToLong(SegmentReceipt::plainBytes).sum();
   }
 
-  /** Decrypts the entry in the catalogue. Empty if it belongs to another key or snapshot. */
+  /** Decrypts the manifest's copy of the snapshot's catalogue entry, which names its owner and image. Empty if it belongs to another key or snapshot. */
   public Optional<CatalogText> openCatalog(DataKey dataKey) {
     return catalog
         .open(dataKey, SealedField.CATALOG + snapshotId)
@@ -97,7 +97,7 @@ public record Manifest(
     }
   }
 
-  /** Returns what the journal keeps of the snapshot, once this file is its durable manifest. */
+  /** Returns the summary of the snapshot that the journal stores. {@code file} is this manifest as it was written to the store. */
   public CommittedSnapshot committedAs(byte[] file) {
     return CommittedSnapshot.of(
         snapshotId, geometry(), segments, Hashes.sha256Hex(file), file.length);

@@ -31,7 +31,7 @@ public final class PatchKey implements AutoCloseable {
    * The secrets from which the keys of one patch's files are derived. The data key stays open, and
    * belongs to the caller.
    */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record KeyMaterial(DataKey newer, SealContext content, byte[] olderSecret) {
     /**
      * Returns the key for a new file. It must seal each patch window, and the table, at most once.
@@ -40,7 +40,7 @@ public final class PatchKey implements AutoCloseable {
       return new PatchKey(this, segment, Salts.generate());
     }
 
-    /** Returns the key of the file with this head. */
+    /** Returns the key of an existing patch file. {@code head} is the start of that file, which contains its salt. */
     public PatchKey of(int segment, byte[] head) {
       return new PatchKey(this, segment, Arrays.copyOf(head, SegmentFormat.SALT_LENGTH));
     }

@@ -5,7 +5,7 @@ import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;
 
 /**
- * Binds every block of one sealed content to that content and to the disk's geometry. A block
+ * Binds every block of a snapshot cryptographically to the snapshot's {@link SealId} and to the disk's geometry. A block
  * sealed in one context does not open in another. So a disk cannot be shortened, lengthened or
  * divided differently.
  */

@@ -42,7 +42,7 @@ public record SealedField(@JsonValue String base64) {
         Base64.getEncoder().encodeToString(SealedMessage.seal(dataKey, subject, salt, plain)));
   }
 
-  /** Empty if the field was altered, or belongs to another key or subject. */
+  /** Decrypts the field. Returns empty if it was altered, or belongs to another key or subject. */
   Optional<byte[]> open(DataKey dataKey, String subject) {
     return SealedMessage.open(dataKey, subject, Base64.getDecoder().decode(base64));
   }

@@ -30,7 +30,7 @@ public final class SegmentHead {
   private final long[] offsets;
 
   /**
-   * Reads a table.
+   * Parses and validates the decrypted block table of a segment file.
    *
    * @param head the start of the file, with the same table encrypted
    */
@@ -84,7 +84,7 @@ public final class SegmentHead {
     return offsets[0] + SegmentFormat.paddedLength(hashes.blocks(), paddingOffset() - offsets[0]);
   }
 
-  /** Returns the receipt of a file with this head that this attempt wrote. */
+  /** Returns the {@link SegmentReceipt} (sizes and digest) that describes this segment file, as written by the given attempt. */
   public SegmentReceipt receipt(AttemptId attempt) {
     BlockSet blocks = hashes.blocks();
     return new SegmentReceipt(
@@ -92,7 +92,7 @@ public final class SegmentHead {
   }
 
   /**
-   * Whether this receipt was issued for this head. Without this check, the file of an older
+   * Whether the sizes and digest in the {@link SegmentReceipt} are those of this segment file. Without this check, the file of an older
    * attempt, which is authentic, could replace the current one.
    */
   public boolean matches(SegmentReceipt receipt) {

@@ -17,7 +17,7 @@ public final class SegmentOpener implements AutoCloseable {
   private final SegmentHead head;
 
   /**
-   * Authenticates a head.
+   * Authenticates the head of a segment file (its header and block table), and decrypts the table.
    *
    * @param bytes the first {@link SegmentSealer#headLength} bytes of the file
    * @throws EnvelopeException if the head belongs to another segment, content or geometry, was

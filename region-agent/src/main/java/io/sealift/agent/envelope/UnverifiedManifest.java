@@ -54,7 +54,7 @@ public final class UnverifiedManifest {
     return head;
   }
 
-  /** Whether a newer release has added fields. They may name more files. */
+  /** Whether the manifest has fields that this release does not know. Such fields may refer to additional files of the snapshot. */
   public boolean hasUnknownFields() {
     return ManifestCodec.hasUnknownFields(body);
   }

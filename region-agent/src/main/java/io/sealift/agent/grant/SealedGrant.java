@@ -10,7 +10,7 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
 /**
  * A data key on its way to one agent, as returned by {@code POST /v1/grants}.
  *
- * @param sealId the content that the data key opens
+ * @param sealId identifies the encrypted snapshot data that the key decrypts
  * @param encapsulation the HPKE encapsulation, 32 bytes, base64 in JSON
  * @param ciphertext the sealed data key with its tag, 48 bytes, base64 in JSON
  */
@@ -58,7 +58,7 @@ public record SealedGrant(SealId sealId, byte[] encapsulation, byte[] ciphertext
     try {
       return hpke.setupBaseS(hpke.deserializePublicKey(recipientPublicKey), HpkeSuite.info());
     } catch (IllegalStateException e) {
-      // A point of low order: anyone could compute the shared secret.
+      // The public key is a low-order curve point, with which anyone could compute the shared secret.
       throw new IllegalArgumentException("grant key is not a usable X25519 key", e);
     }
   }

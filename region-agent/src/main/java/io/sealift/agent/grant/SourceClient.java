@@ -47,7 +47,7 @@ public final class SourceClient {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceClient.class);
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The manifest of a full disk of 2 TiB has 9 MiB, which take 75 s at 1 Mbit/s. */
+  /** The timeout for a whole response. The manifest of a full disk of 2 TiB has 9 MiB, which take 75 s at 1 Mbit/s. */
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(75);
 
   private static final int MAX_GRANT_BYTES = 4096;
@@ -72,7 +72,7 @@ public final class SourceClient {
   /**
    * Requests the data key of the ticket's snapshot. The caller must close the key.
    *
-   * @param expected the sealed content that the snapshot must still hold
+   * @param expected the seal id that the snapshot must still have; another id means that it was replaced
    * @param trace the span that needs the key
    * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, {@code
    *     SOURCE_GONE} if the snapshot was deleted or replaced, {@code TICKET_REFUSED}, {@code
@@ -151,11 +151,11 @@ public final class SourceClient {
   }
 
   /**
-   * The answer to a {@link FingerprintReply}.
+   * The source agent's next request for fingerprints, which it sends as the HTTP response to a {@link FingerprintReply}.
    *
    * @param question base64 in JSON; empty if the fingerprint exchange is complete
    */
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   public record FingerprintQuestion(byte[] question) {}
 
   private HttpCall request(

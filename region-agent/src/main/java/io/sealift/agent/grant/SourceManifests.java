@@ -33,7 +33,7 @@ public final class SourceManifests {
   private final AsyncCache<SnapshotId, VerifiedManifest> known =
       ManifestCache.limited(VerifiedManifest::manifest).buildAsync();
 
-  /** The manifest of a source, and the hashes in it. */
+  /** A source snapshot's verified manifest, and its decrypted segment hashes. */
   public record VerifiedManifest(Manifest manifest, DiskHashes hashes) {}
 
   public SourceManifests(SourceAgents agents, SourceClient client) {
@@ -44,7 +44,7 @@ public final class SourceManifests {
   /**
    * Returns the manifest of the task's source.
    *
-   * @param dataKey seals the source
+   * @param dataKey the data key of the source snapshot
    * @param ticket the ticket for the snapshot's segments
    * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes
    *     than the task, or {@code SOURCE_CORRUPT} if it was altered; otherwise as {@link
@@ -64,13 +64,13 @@ public final class SourceManifests {
     @Nullable VerifiedManifest checked = other == null ? null : await(other, stop);
     try {
       if (checked == null) {
-        // Also fetch it if another attempt's request failed: that job may only have been paused.
+        // Fetch the manifest also if another attempt's request failed: that job may only have been paused.
         checked = open(source, request(source, task.sourceDigest(), ticket, trace, stop), dataKey);
       }
       checked.hashes().require(task.snapshot().digest());
       return checked;
     } finally {
-      // After a failed request, this removes the entry.
+      // After a failed request, the value is null, which removes the future from the cache.
       own.complete(checked);
     }
   }

@@ -22,7 +22,7 @@ import org.apache.kafka.common.TopicPartition;
  * were removed. It passes every directive on. Thread-safe.
  */
 public final class AddressListener implements RecordHandler {
-  /** The time between two calls of {@link #refresh}. */
+  /** How often {@link #refresh} must be called to keep running agents marked as live. */
   public static final Duration REFRESH = Duration.ofSeconds(30);
 
   private static final Duration SILENCE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
@@ -73,7 +73,7 @@ public final class AddressListener implements RecordHandler {
     next.handle(record);
   }
 
-  /** Takes every directive that the next handler has decoded, and ignores all but addresses. */
+  /** Updates the registry if the directive announces an agent's address. Ignores other directives. */
   public synchronized void onDirective(DirectiveMessage message) {
     if (message instanceof AgentAddress address) {
       AgentRegistered agent = address.agent();
@@ -84,7 +84,7 @@ public final class AddressListener implements RecordHandler {
   }
 
   /**
-   * Marks all running agents as live again, even after a failed call. An agent counts as running
+   * Marks all running agents as live again, including those to which a request has failed. An agent counts as running
    * until a coordinator reports it as silent or gone.
    */
   public synchronized void refresh() {

@@ -80,7 +80,7 @@ public final class CertificateRenewal implements AutoCloseable {
             agent.agentId(), agent.region(), Pem.of(List.of(own.current()))));
   }
 
-  /** Takes every directive, and ignores all but the renewals of this agent's certificate. */
+  /** Stores the new certificate if the directive renews this agent's certificate. Ignores other directives. */
   public void onDirective(DirectiveMessage message) {
     if (message instanceof DirectiveMessage.CertificateRenewed renewed
         && renewed.region().equals(agent.region())) {

@@ -43,7 +43,7 @@ public final class DirectiveListener extends AgeAwareHandler {
   private final CoordinatorTime time;
   private Consumer<DirectiveMessage> observer = message -> {};
 
-  /** For each coordinator, how often the others have announced their keys since it did. */
+  /** Detects stopped coordinators. Maps each coordinator's id to the number of ticket key announcements that each other coordinator has made since its own last announcement. */
   private final Map<String, Map<String, Integer>> missed = new HashMap<>();
 
   public DirectiveListener(
@@ -78,7 +78,7 @@ public final class DirectiveListener extends AgeAwareHandler {
       if (value != null) {
         DirectiveMessage message = decode(key, value);
         if (!message.key().equals(key)) {
-          // A record is removed by its key. A message under another key could never be withdrawn.
+          // Reject a directive under the wrong Kafka record key, because its tombstone would never remove it.
           throw new MessageFormatException("the record's key must be " + message.key());
         }
         apply(message, record);

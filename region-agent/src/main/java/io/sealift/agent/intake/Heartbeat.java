@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers the agent and names its running attempts, as often as its {@link IdleState} says.
+ * Periodically sends the agent's registration and the list of its running attempts to the coordinators. {@link IdleState} decides how often.
  * Removes the registration when it is closed.
  */
 public final class Heartbeat implements AutoCloseable {
@@ -29,7 +29,7 @@ public final class Heartbeat implements AutoCloseable {
   private volatile boolean started;
   private volatile boolean closed;
 
-  /** Calls {@code registration} each time, so that its values are current. */
+  /** Creates a heartbeat that calls {@code registration} for every beat, so that its values are current. */
   public Heartbeat(
       AgentName agent,
       KafkaReporter reporter,

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
  * Counts heartbeats, so no clock matters. Thread-safe.
  */
 public final class IdleState {
-  /** The time between two calls of {@link #tick}. */
+  /** The heartbeat interval, at which {@link #tick} must be called. */
   static final Duration TICK = Duration.ofSeconds(2);
 
-  /** The usual time without work or trouble before a rest. */
+  /** The default time without work or errors after which an agent rests to save traffic. */
   public static final Duration REST_AFTER = Duration.ofMinutes(2);
 
   private final Map<String, Object> sent = new HashMap<>();
@@ -36,8 +36,7 @@ public final class IdleState {
   }
 
   /**
-   * Returns whether a registration is due. One is due when the agent starts to rest, to announce
-   * that.
+   * Counts one heartbeat interval, and returns whether the agent must send its registration now: always while it is busy, once when it starts to rest, and rarely after that.
    */
   synchronized boolean tick() {
     long rested = ++quietTicks - busyTicks;
@@ -52,7 +51,7 @@ public final class IdleState {
     return !report.equals(sent.put(kind, report)) || !isResting();
   }
 
-  /** Returns false if the agent still rests after the timeout. */
+  /** Waits until the agent stops resting. Returns false if it still rests after the timeout. */
   synchronized boolean awaitBusy(Duration timeout) throws InterruptedException {
     long end = System.nanoTime() + timeout.toNanos();
     while (isResting() && end - System.nanoTime() > 0) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** Writes an agent's reports and registrations to Kafka. Connects lazily. */
 public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(KafkaReporter.class);
-  // Longer than the producer's delivery timeout, so that the producer decides.
+  // How long to wait for Kafka's acknowledgement. It exceeds the producer's delivery timeout, so that the producer's own error comes first.
   private static final long PUBLISH_SECONDS = 45;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
@@ -70,7 +70,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 10_000);
     properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 30_000);
-    // Open connections and metadata refreshes cost an idle site traffic. Errors still refresh.
+    // Reconnect and refresh metadata rarely, to save an idle site's traffic. An error still triggers a metadata refresh.
     properties.put(ProducerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, 2 * AgentMessage.REST.toMillis());
     properties.put(ProducerConfig.METADATA_MAX_AGE_CONFIG, AgentMessage.RESTING_REPEAT.toMillis());
     this.producer = ClockSafeClient.lazyProducer(properties);
@@ -128,7 +128,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     };
   }
 
-  /** Registers the agent, or offers its store. Returns at once; closing waits until it is sent. */
+  /** Sends the agent's registration, or its request that the coordinators accept its store. Returns at once; closing waits until it is sent. */
   public void register(AgentMessage message) {
     replace(message.agentId().value(), message);
   }
@@ -137,23 +137,23 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     replace("claim/" + claim.agentId(), claim);
   }
 
-  /** Replaces the region's last report about its links. */
+  /** Publishes the results of the region's link probes, which replace the previous results. */
   public void report(AgentMessage.LinksProbed links) {
     replace("links/" + links.region(), links);
   }
 
-  /** Replaces the agent's last report about its view. It stays when the agent unregisters. */
+  /** Reports which view the agent has applied. The record replaces the previous one, and stays in Kafka when the agent unregisters. */
   public void report(AgentMessage.ViewApplied view) {
     replace("view/" + view.agentId(), view);
   }
 
-  /** Replaces the region's last message of this kind about its backups. */
+  /** Publishes a message about backups. It replaces the region's previous message of the same type. */
   public void reportBackups(AgentMessage message) {
     replace(StrictJson.nameOf(message.getClass()) + "/" + message.region(), message);
   }
 
   /**
-   * Replaces the agent's last diagnosis, and returns whether Kafka has it. Does not wake a resting
+   * Publishes the agent's health check results, and returns whether Kafka has acknowledged them. Does not wake a resting
    * agent.
    */
   public boolean deliver(AgentMessage.SiteDiagnosed report) throws InterruptedException {

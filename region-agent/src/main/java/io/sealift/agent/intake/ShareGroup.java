@@ -92,7 +92,7 @@ public record ShareGroup(RegionId region) {
     try {
       change(admin, NECESSARY, Set.of());
     } catch (InvalidConfigurationException e) {
-      // A broker also checks the stored settings, and its limits may have changed since then.
+      // Retry, and delete the optional settings: the broker also validates the group's stored settings, which its current limits may no longer allow.
       change(admin, NECESSARY, PROMPT_ASSIGNMENT.keySet());
     }
   }

@@ -42,7 +42,7 @@ public final class TaskConsumer implements AutoCloseable {
   private static final int AHEAD = 1;
 
   /**
-   * The most hung attempts that give up their slots. It is limited, because each of them keeps a
+   * The maximum number of hung attempts that have their slots freed for new tasks. There is a limit because each of them keeps a
    * thread and a few MiB.
    */
   private static final int MOST_STUCK = 16;
@@ -71,7 +71,7 @@ public final class TaskConsumer implements AutoCloseable {
     /**
      * Runs the task, and returns when its success or failure is durably reported.
      *
-     * @param freeSlot lets another task start, because this one hangs
+     * @param freeSlot to be called if the task hangs, so that another task can start
      * @throws ReportFailedException if Kafka did not acknowledge the result
      */
     void run(TaskMessage task, TraceParent trace, Runnable freeSlot) throws ReportFailedException;
@@ -87,7 +87,7 @@ public final class TaskConsumer implements AutoCloseable {
   public record Capacity(
       int slots, Predicate<CopyJobId> isLimited, Predicate<TaskId> hangsAt, IdleState pace) {}
 
-  /** The group must be configured before the consumer starts. */
+  /** Creates the consumer. {@link ShareGroup#configure} must have run before {@link #start} is called. */
   public TaskConsumer(
       KafkaSettings kafka,
       ShareGroup group,
@@ -120,7 +120,7 @@ public final class TaskConsumer implements AutoCloseable {
   }
 
   /**
-   * Number of idle slots. Tasks that need no slot count as busy, but never take the last free slot.
+   * Returns the number of free slots to report: the slots minus all running tasks, but at least 1 while the agent can still start a task.
    */
   public int freeSlots() {
     boolean takesTasks = stopped.getCount() > 0 && places.free() > AHEAD;
@@ -145,7 +145,7 @@ public final class TaskConsumer implements AutoCloseable {
         return false;
       }
       workers.shutdown();
-      // Attempts that hang may never end.
+      // Wait for the slots to be released, not for the threads to end, because a hung thread may never end.
       while (places.held() > 0 && deadline - System.nanoTime() > 0) {
         boolean unused = workers.awaitTermination(StopSignal.CHECK_MILLIS, TimeUnit.MILLISECONDS);
       }

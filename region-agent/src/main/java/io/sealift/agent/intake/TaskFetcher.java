@@ -24,12 +24,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class TaskFetcher implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(TaskFetcher.class);
-  // How long an acknowledgement waits for the next poll, which would carry it.
+  // How long a task's acknowledgement may wait to be sent with the next poll, before it is committed separately.
   private static final Duration ACKNOWLEDGE = Duration.ofMillis(200);
   // How often a busy agent checks its connections. A free slot ends the wait.
   private static final Duration BUSY = Duration.ofSeconds(1);
-  // How long a broker waits for tasks; a new task is sent at once. These requests are most of the
-  // work of an agent without tasks. But an agent can stop only when its last request is answered.
+  // The long-poll timeout for fetching tasks. A longer one would save an idle agent work, but delay its shutdown, which waits for the last fetch.
   private static final Duration FETCH = Duration.ofSeconds(1);
   private static final int FETCH_BYTES = 32 << 10;
   private static final long HEALTH_CHECK_MILLIS = 500;
@@ -77,7 +76,7 @@ public final class TaskFetcher implements Runnable {
   public void run() {
     try {
       while (stopped.getCount() > 0) {
-        // A member of a share group sends a heartbeat every 5 s, so a resting agent is no member.
+        // Join the share group only while the agent is not resting, because each member sends a heartbeat every 5 s.
         if (pace.awaitBusy(FETCH)) {
           consume();
         }
@@ -97,18 +96,18 @@ public final class TaskFetcher implements Runnable {
     }
   }
 
-  /** Fetches one record at a time, because another agent could start a second one earlier. */
+  /** Returns the share consumer's settings. It fetches one task at a time, so that it holds no task that another agent could start sooner. */
   private Map<String, Object> properties() {
     Map<String, Object> properties = kafka.shareConsumer(group.name());
     properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
     properties.put(ConsumerConfig.SHARE_ACQUIRE_MODE_CONFIG, "record_limit");
-    // A broker walks through this many bytes of waiting tasks for each fetch. It always sends the
+    // Keep fetches small, because the broker scans this many bytes of waiting tasks for each fetch. It always sends the
     // first batch, even a larger one.
     properties.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
     properties.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) FETCH.toMillis());
-    // The thread does not poll while all slots are taken.
+    // Allow a long time between polls, because this thread does not poll while all slots are taken.
     properties.put(ConsumerConfig.MAX_POLL_INTERVAL_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
-    // Otherwise Kafka warns that a connection may be closed between two polls.
+    // Make the idle timeout as long as the poll interval, or Kafka warns that a connection may be closed between two polls.
     properties.put(ConsumerConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG, MAX_POLL_INTERVAL_MILLIS);
     return properties;
   }

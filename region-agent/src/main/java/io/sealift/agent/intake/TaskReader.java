@@ -59,7 +59,7 @@ final class TaskReader {
     }
   }
 
-  /** The part that the tasks of all releases have. */
+  /** The fields that a task has in every release, which can be read even from a task of a newer release. */
   private record StableTaskFields(TaskHeader head) {}
 
   private TaskMessage decode(byte[] value) throws MessageFormatException {

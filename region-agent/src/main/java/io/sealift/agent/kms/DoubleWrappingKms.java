@@ -17,11 +17,9 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Encrypts each result of a key service once more, with an {@link ExternalMasterKey}. Blobs from
- * the time before the outer key still open.
+ * Decorates a key service, and encrypts each wrapped data key a second time with an {@link ExternalMasterKey}. Keys that were wrapped before the master key was configured can still be unwrapped.
  *
- * <p>The inner blob of a data key is kept for a minute. It is no plain key, so a disabled key of
- * the inner service stops at once. Safe for use by many threads.
+ * <p>The result of removing the second encryption is cached for a minute. That result is still wrapped, so disabling a key in the decorated service takes effect at once. Safe for use by many threads.
  */
 public final class DoubleWrappingKms implements Kms {
   private static final Duration KEPT = Duration.ofMinutes(1);
@@ -30,7 +28,7 @@ public final class DoubleWrappingKms implements Kms {
   private record CacheKey(String blob, EncryptionContext context) {}
 
   /**
-   * A cached result of the external master key. Its lock makes concurrent threads share one call.
+   * A cached wrapped key with the {@link ExternalMasterKey}'s encryption removed. Its lock makes concurrent threads share one decryption request.
    */
   private final class CachedWrappedKey {
     private String blob = "";
@@ -42,8 +40,7 @@ public final class DoubleWrappingKms implements Kms {
     }
 
     synchronized String get(CacheKey name) throws KmsException {
-      // Bypass the cache in an outage, so that all keys fail together. Otherwise a copy would
-      // continue without its delta base.
+      // Bypass the cache while Vault is unavailable, so that all keys fail together. Otherwise a copy could get its own key but not the older version's, and would transfer whole blocks.
       if (outer.isUnavailable() || !clock.instant().isBefore(until)) {
         keep(opened(name.blob(), name.context().canonicalBytes()));
       }
@@ -105,7 +102,7 @@ public final class DoubleWrappingKms implements Kms {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Removes the outer encryption. A blob that has none, or is malformed, is returned unchanged. */
+  /** Decrypts a wrapped key with the {@link ExternalMasterKey}. A blob that was not encrypted with it, or is malformed, is returned unchanged. */
   private String opened(String blob, byte[] context) throws KmsException {
     byte[] text;
     try {

@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /**
  * Binds a wrapped key to one region and one use. It can be unwrapped only with an equal context.
- * The first line of the text separates data keys from passphrases, which leave the agent.
+ * The first line of {@code text} names the kind of secret, so that a data key cannot be requested as a VM disk's passphrase, which is handed to hosts.
  *
  * @param resource the id of the snapshot or the VM's disk
  */

@@ -26,12 +26,11 @@ public interface ExternalMasterKey {
    */
   byte[] open(String sealed, byte[] context) throws KmsException;
 
-  /** Whether the last call failed because of an outage. Makes no call. */
+  /** Whether the last request to the external key service failed because of an outage. Sends no request itself. */
   boolean isUnavailable();
 
   /**
-   * Returns why the key does not open this text, in one line. May be called often: the answer can
-   * be a minute old. The text becomes a canary: while it does not open, the key reports an outage.
+   * Returns a one-line reason if this key cannot decrypt {@code sealed}. The result is cached for up to a minute. The ciphertext is also kept as a canary: while it cannot be decrypted, other failures count as an outage.
    */
   Optional<String> problem(String sealed, byte[] context);
 

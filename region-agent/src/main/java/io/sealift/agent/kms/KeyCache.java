@@ -34,7 +34,7 @@ public final class KeyCache<N> implements AutoCloseable {
     DataKey get() throws E;
   }
 
-  // Holds futures, so that no lock is held while a source works. Tests check the wiping here.
+  // Holds futures, so that no lock is held while a key is loaded. Package-private, so that tests can check that keys are wiped.
   final AsyncCache<N, DataKey> keys;
 
   /** Creates a cache in which a key expires five minutes after it was loaded. */
@@ -81,13 +81,13 @@ public final class KeyCache<N> implements AutoCloseable {
       own.complete(key.copy().orElseThrow());
       return key;
     } finally {
-      // After a failure, this removes the entry.
+      // If loading failed, completing the future with null removes it from the cache.
       own.complete(null);
     }
   }
 
   /**
-   * Returns a key from the source. The cached key is wiped first.
+   * Loads the key again from {@code source}, and caches it. The previously cached key is wiped first.
    *
    * @throws E if the source fails; the old key is then no longer cached
    */

@@ -23,7 +23,7 @@ public interface KeyWrapper {
   /** Returns a view of this wrapper that writes the given context into its audit records. */
   KeyWrapper on(KeyAuditContext work);
 
-  /** Returns the same wrapper without a cache: each call asks the key service and is recorded. */
+  /** Returns the same wrapper without a cache: each call asks the key service and is audited. */
   default KeyWrapper uncached() {
     return this;
   }
@@ -49,7 +49,7 @@ public interface KeyWrapper {
 
   /**
    * Checks that the external master key, if any, still opens this wrapped key. Holders of a data
-   * key call it before each read. Cheap, and not recorded.
+   * key call it before each read. It is cheap, and writes no audit record.
    *
    * @throws KmsException with {@code KEY_NOT_FOUND} if it does not, or {@code
    *     KEY_SERVICE_UNAVAILABLE} in an outage of Vault

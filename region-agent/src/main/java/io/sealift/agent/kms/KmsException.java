@@ -47,7 +47,7 @@ public final class KmsException extends FailureException {
     this.kind = kind;
   }
 
-  /** Vault or the key ring's bucket cannot be used now. This says nothing about the keys. */
+  /** Creates an exception for a temporary outage of Vault or of the key ring's bucket. It does not mean that a key is lost. */
   public static KmsException outage(String message) {
     return new KmsException(Kind.OUTAGE, FailureCode.KEY_SERVICE_UNAVAILABLE, message);
   }
@@ -56,7 +56,7 @@ public final class KmsException extends FailureException {
     return kind == Kind.OUTAGE || isUnwritable();
   }
 
-  /** An outage in which the key ring can still be read. */
+  /** Creates an exception for an outage in which the key ring can be read, but not written. */
   public static KmsException unwritable(String message) {
     return new KmsException(Kind.UNWRITABLE, FailureCode.KEY_SERVICE_UNAVAILABLE, message);
   }
@@ -65,7 +65,7 @@ public final class KmsException extends FailureException {
     return kind == Kind.UNWRITABLE;
   }
 
-  /** The outer key works, but cannot decrypt this ciphertext. */
+  /** Creates an exception for a ciphertext that the {@link ExternalMasterKey} cannot decrypt, although that key is available. */
   public static KmsException lost(String message) {
     return new KmsException(Kind.LOST, FailureCode.KEY_NOT_FOUND, message);
   }

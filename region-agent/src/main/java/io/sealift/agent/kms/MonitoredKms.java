@@ -65,7 +65,7 @@ public final class MonitoredKms implements Kms {
   private final MeterRegistry meters;
   private final Sleeper pause;
 
-  /** Waits between two calls. An interrupt ends the wait early. */
+  /** Sleeps before a failed key service call is retried. An interrupt ends the wait early. */
   @FunctionalInterface
   public interface Sleeper {
     void await(Duration duration) throws InterruptedException;
@@ -76,8 +76,7 @@ public final class MonitoredKms implements Kms {
   }
 
   /**
-   * Calls {@code kms}, the key service of {@code region}. The purpose of the calls is "unknown"
-   * until {@link #on} sets it.
+   * Decorates {@code kms}, the key service of {@code region}. Audit records show the purpose "unknown" unless {@link #on} supplies one.
    */
   public MonitoredKms(
       Kms kms, RegionId region, AuditTrail trail, MeterRegistry meters, Sleeper pause) {

@@ -28,8 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the regions that this one fetches from: a new agent at once, and a link that copies use
- * every 30 seconds. Other links are probed rarely, because a probe costs both sides traffic. Only
+ * Tests the network links to the regions that this region fetches from. A newly seen agent is probed at once, and a link in use every 30 seconds. Other links are probed rarely, because a probe costs both sides traffic. Only
  * the first agent of a region does this, and tries at most three agents of each other region. So
  * more agents cause no more probes. Probes run in a thread pool, because an unreachable port takes
  * seconds.
@@ -82,7 +81,7 @@ public final class LinkProbes implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Reports the links after each change, and every 30 seconds for a new owner of the engine. */
+  /** Starts probing. The results are reported when they change, and also every 30 seconds, so that a coordinator that has just taken over learns them. */
   public void start(Consumer<AgentMessage.LinksProbed> reporter, BooleanSupplier isResting) {
     timer.repeat(
         CHECK,
@@ -95,8 +94,7 @@ public final class LinkProbes implements AutoCloseable {
   }
 
   /**
-   * Whether the last probe found a fault at the block port. The next probe must then be thorough,
-   * because a cheap one could miss that fault.
+   * Whether the last probe found a fault at the block port. The next probe must then also send large packets, because merely connecting could miss that fault.
    */
   private boolean hasBadBlockPort(AgentRegistered agent) {
     return Optional.ofNullable(results.get(agent.region()))
@@ -149,7 +147,7 @@ public final class LinkProbes implements AutoCloseable {
     if (last.problem().isPresent()) {
       return isResting ? AgentMessage.RESTING_REPEAT : AFTER_PROBLEM;
     }
-    // After a failed call, the source's agents do not count as live.
+    // A link also counts as used if its source has no live agent, because a failed request causes that state.
     boolean isUsed =
         rates.apply(last.source()).isPresent() || sources.live(last.source()).isEmpty();
     return isUsed && !isResting ? LinkProbe.INTERVAL : UNUSED;

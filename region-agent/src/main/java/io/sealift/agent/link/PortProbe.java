@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/** Tries both ports of another agent. Sends no ticket. */
+/** Tests whether another agent's control port and block port are reachable. Sends no ticket. */
 public final class PortProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -38,7 +38,7 @@ public final class PortProbe {
       return result(
           agent, agent.controlEndpoint(), Optional.of(controlFault(agent, e, isThorough)), 0);
     }
-    // The report names only the first address, by which users and LinkProbes know the agent.
+    // Report the agent's primary address even if another one was dialed, because users and LinkProbes identify the agent by it.
     try (DialedConnection block = blockPort.open(TIMEOUT)) {
       Optional<NetworkPathFault> fault =
           isThorough
@@ -58,7 +58,7 @@ public final class PortProbe {
     if (!wasAccepted) {
       return NetworkPathProbe.unconnected(e);
     }
-    // Sites often reuse private addresses, so this error is common. When idle, skip the diagnosis.
+    // In a quick probe, assume that a TLS error means another machine at this address. That is common, because sites often use the same private addresses.
     if (!isThorough && e instanceof SSLException) {
       return NetworkPathFault.otherMachine("it lacks the agent's certificate");
     }

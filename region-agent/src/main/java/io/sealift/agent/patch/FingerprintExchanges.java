@@ -28,8 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link FingerprintExchange}s of older versions that only the sites have. A site may lie about
- * its version, so its fingerprints serve only its own patch. Safe for use by many threads.
+ * Holds the source region's {@link FingerprintExchange}s, in which sites describe older versions that the source lacks. A site may send false fingerprints, so they are used only for that site's patch. Safe for use by many threads.
  */
 final class FingerprintExchanges implements AutoCloseable {
   /**
@@ -42,19 +41,18 @@ final class FingerprintExchanges implements AutoCloseable {
   private static final Duration KEPT = Duration.ofHours(1);
 
   /**
-   * An exchange's table holds fingerprints for at most this many times the newer version's data.
+   * Limits the disk space for a fingerprint table: it covers an older version with at most this many times as much data as the newer version.
    */
   private static final int TABLE_FACTOR = 16;
 
   /** One fingerprint exchange. Until it is complete, only its region's current request uses it. */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   record Entry(FingerprintExchange survey, byte[] secret, AtomicBoolean isComplete) {}
 
   private final TransferCache spare;
 
   /**
-   * The regions with a reply under way. Further replies are refused, because waiting would hold the
-   * ports' threads.
+   * The regions from which a fingerprint reply is being processed. A concurrent reply from the same region is refused, because waiting would block a server thread.
    */
   private final Set<RegionId> busy = ConcurrentHashMap.newKeySet();
 
@@ -71,7 +69,7 @@ final class FingerprintExchanges implements AutoCloseable {
     this.spare = spare;
   }
 
-  /** Takes a site's reply. Returns the next question, or empty if the exchange is complete. */
+  /** Processes the fingerprints that a site has sent. Returns the next request for fingerprints, or empty if the exchange is complete. */
   Optional<byte[]> accept(
       RegionId site,
       PatchService.VersionPair pair,

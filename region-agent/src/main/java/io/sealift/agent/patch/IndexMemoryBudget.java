@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The memory for the indexes of older versions. A patch waits for its share, because a smaller
- * index would make it larger. Safe for use by many threads.
+ * Limits the heap used by the page indexes of older versions while patches are computed. A patch waits until its whole index fits, because a smaller index finds fewer matches and so gives a larger patch. Safe for use by many threads.
  */
 final class IndexMemoryBudget {
   /** Each patch also needs buffers and threads, so only this many are made at once. */
@@ -27,7 +26,7 @@ final class IndexMemoryBudget {
     this.free = new Semaphore(totalKib);
   }
 
-  /** The size of the largest index, in bytes. It leaves room for that of a small disk. */
+  /** Returns the maximum size of one page index, in bytes. It is less than the whole budget, so that a small disk can be indexed at the same time. */
   long maxBytes() {
     return (long) (totalKib - totalKib / MAX_PATCHES) * KIB;
   }

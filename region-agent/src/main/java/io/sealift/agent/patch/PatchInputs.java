@@ -28,16 +28,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The two versions of a patch, as its maker reads them. Safe for use by many threads.
+ * The newer and the older version from which the source region computes a patch. Safe for use by many threads.
  *
- * @param snapshots record the uses of keys for the job that has asked first
+ * @param snapshots opens the snapshots, and audits key use under the job that first requested the patch
  * @param older the older version's name in the patch's files
  * @param secret of the older version, for the patch's keys
  * @param held this region's copy of the older version
  * @param surveyed without such a copy, a site's complete fingerprint exchange, with its page table.
  *     Its owner closes it
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 record PatchInputs(
     CommittedSnapshots snapshots,
     SnapshotId newer,
@@ -50,7 +50,7 @@ record PatchInputs(
     return new DeltaBases(snapshots).open(held, geometry);
   }
 
-  /** Makes the file for one segment that holds data. */
+  /** Computes and stores the patch file for one segment that holds data. */
   void make(
       int segment, DeltaBaseIndex pages, TransferCache spare, PatchBufferPool pool, StopSignal stop)
       throws FailureException {
@@ -79,7 +79,7 @@ record PatchInputs(
                 changed,
                 pool.lenderFor(stop),
                 unit -> append(file, new PatchHead(hashes, units).fileLength(), unit, units));
-        // A deleted version still opens while its manifest is cached, but none of its blocks does.
+        // Discard the patch if the older version was deleted meanwhile. Opening that version does not detect the deletion while its manifest is cached.
         if (held.isPresent() && !(bytes.isPresent() && snapshots.exists(held.get()))) {
           throw new FailureException(
               FailureCode.UNSUPPORTED, "the older version can no longer be read");

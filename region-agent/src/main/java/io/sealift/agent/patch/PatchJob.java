@@ -87,7 +87,7 @@ final class PatchJob {
     return queue;
   }
 
-  /** Works until no site needs more. Returns when all its threads have ended. */
+  /** Indexes the older version, and computes patch files until all are done or sites stop requesting them. Returns when all its threads have ended. */
   void run() {
     work(this::indexAndMake);
     freeMemory.run();
@@ -173,7 +173,7 @@ final class PatchJob {
     try (DeltaBase older = order.openOlder(geometry)) {
       for (BlockSet next = unread.poll(); next != null; next = unread.poll()) {
         BlockSet blocks = next;
-        // The pool also limits the processors that all patches take from other work.
+        // Borrow from the buffer pool only as a semaphore, to limit how many processors all patches use together.
         tools.pool().lenderFor(stop).lend(unused -> table.add(blocks, older, stop));
       }
       if (!older.isPresent()) {
@@ -193,7 +193,7 @@ final class PatchJob {
   private void makeNext(DeltaBaseIndex pages, long segmentBytes, StopSignal stop)
       throws FailureException {
     long busyAt = System.nanoTime();
-    // Segments that no site waits for must not displace those that sites have not fetched yet.
+    // Compute unrequested segments ahead only while the transfer cache has room, so that they do not evict patch files that sites have not fetched yet.
     boolean hasRoom = tools.spare().hasRoom(segmentBytes);
     while (true) {
       stop.check();
@@ -244,7 +244,7 @@ final class PatchJob {
     for (int number = 1; number <= tools.pool().count(); number++) {
       start(Thread.currentThread().getName() + "-" + number, () -> work(work), ended::countDown);
     }
-    // This thread only waits. After a failure, the others end at their next check.
+    // Wait for all workers, and keep this thread from being reported as hung. After a failure, the workers end when they next check their stop signal.
     InterruptibleWaits.await(
         millis -> ended.await(millis, TimeUnit.MILLISECONDS),
         () -> workers.stream().filter(stop::equals).forEach(own -> own.silentSeconds.set(0)));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments that one patch lacks. Those that a site waits for come first. Safe for use by many
+ * The work queue of one patch: the segments for which a patch file must still be computed. Those that a site waits for come first. Safe for use by many
  * threads.
  */
 final class PatchQueue {
@@ -39,7 +39,7 @@ final class PatchQueue {
     return Optional.of(wanted.computeIfAbsent(segment, number -> new CompletableFuture<>()));
   }
 
-  /** Adds segments to make ahead, so that a site's link need not wait for them. */
+  /** Queues segments to be computed before a site requests them, so that its download need not wait. */
   synchronized void addAll(Collection<Integer> segments) {
     unmade.addAll(segments);
   }
@@ -70,7 +70,7 @@ final class PatchQueue {
     }
   }
 
-  /** Waits a moment for a change. */
+  /** Waits briefly until a segment is requested or finished. */
   @SuppressWarnings("WaitNotInLoop") // The caller loops.
   synchronized void pause() throws InterruptedException {
     wait(StopSignal.CHECK_MILLIS);

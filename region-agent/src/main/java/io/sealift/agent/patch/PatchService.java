@@ -28,12 +28,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The patches of this agent. The first request for a pair of versions starts a {@link PatchJob},
+ * Computes, caches and serves the patches that other regions request from this agent. The first request for a pair of versions starts a {@link PatchJob},
  * and all later ones get its files. Only a ticket names a pair, so a site cannot order any patch it
  * likes. Safe for use by many threads.
  */
 public final class PatchService implements AutoCloseable {
-  /** The name of a patch. {@code older} is as in {@link TransferCache#patch}. */
+  /** Identifies a patch by its two versions. {@code older} is the name that the older version has in the patch's file names. */
   record VersionPair(SnapshotId newer, String older) {}
 
   private final CommittedSnapshots snapshots;
@@ -42,7 +42,8 @@ public final class PatchService implements AutoCloseable {
   private final Map<VersionPair, PatchJob> jobs = new ConcurrentHashMap<>();
 
   /**
-   * @param indexBytes the memory for the indexes of older versions
+   * Creates a service that keeps its patch files in the transfer cache {@code spare}.
+ * @param indexBytes the heap budget for the page indexes of older versions
    */
   public PatchService(
       CommittedSnapshots snapshots,
@@ -70,14 +71,12 @@ public final class PatchService implements AutoCloseable {
       throws FailureException {
     CommittedSnapshots audited = audited(ticket);
     VersionPair pair = pair(ticket, kind);
-    // Both keys are used before the file is looked for, so a disabled one also closes a patch that
-    // exists.
+    // Open the snapshots before looking for a cached patch file, so that disabling the key of either version also blocks access to that file.
     DiskHashes newer = audited.hashes(pair.newer());
     boolean isShared = kind == PatchKind.SHARED;
     List<BlockSet> changed =
         isShared ? newer.changedSince(audited.hashes(held(ticket))) : newer.dataBlocks();
-    // Refuse the segments that a job does not make. Otherwise each request for one would make the
-    // source index the version again.
+    // Refuse a segment without changed data. No patch file is prepared for it, so each request would make this agent index the older version again.
     if (changed.stream().noneMatch(blocks -> blocks.segment() == segment)) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the segment holds no changed data");
     }
@@ -117,7 +116,7 @@ public final class PatchService implements AutoCloseable {
     if (jobs.remove(pair, job) && job.queue().isComplete()) {
       surveys.remove(pair);
     }
-    // After an error of the JVM, sites may still wait.
+    // Fail any requests that still wait for this patch, as they may after a JVM error.
     job.queue().fail(new FailureException(FailureCode.INTERNAL, "the patch was not finished"));
   }
 
@@ -149,7 +148,7 @@ public final class PatchService implements AutoCloseable {
     if (kind == PatchKind.SHARED) {
       return new VersionPair(ticket.snapshotId(), held(ticket).value());
     }
-    // Cache each kind of reuse separately: a site refuses a patch that reuses more than allowed.
+    // Include the reuse granularity (bytes or pages) in the cache key, because a site refuses a patch with a finer granularity than it allows.
     String reuse = older(ticket).atSource().isPresent() ? "bytes" : "pages";
     return new VersionPair(
         ticket.snapshotId(),

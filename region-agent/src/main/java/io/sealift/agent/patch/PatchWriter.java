@@ -58,11 +58,11 @@ public final class PatchWriter implements AutoCloseable {
     }
   }
 
-  /** Makes the file visible, if it has all windows of this head. Allowed once. */
+  /** Writes the head, and renames the file to its final name, if all patch windows that the head lists were written. Call it at most once. */
   public synchronized void complete(PatchHead head) throws IOException {
     if (head.units().stream().allMatch(unit -> written.intersects(unit.blocks().toBitSet()))) {
       write(key.seal(head), 0);
-      // After a power cut, half a patch would make each site fetch whole blocks.
+      // Sync before the rename: a patch truncated by a power cut would make each site fetch whole blocks.
       file.force(false);
       Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -71,14 +71,14 @@ public final class PatchWriter implements AutoCloseable {
   private void write(byte[] bytes, long position) throws IOException {
     ByteBuffer left = ByteBuffer.wrap(bytes);
     while (left.position() < bytes.length) {
-      // The JDK keeps a direct buffer of the largest write for each thread.
+      // Write in small pieces, because the JDK caches a direct buffer per thread that is as large as the largest write.
       file.write(
           left.limit(Math.min(bytes.length, left.position() + PIECE_BYTES)),
           position + left.position());
     }
   }
 
-  /** Deletes the file, unless it became visible. */
+  /** Wipes the key, and deletes the temporary file if the patch was not completed. */
   @Override
   public synchronized void close() throws IOException {
     key.close();

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class RelayedPatch implements AutoCloseable {
   private static final Logger LOGGER = LoggerFactory.getLogger(RelayedPatch.class);
 
-  /** Starts the file for a patch with this head. */
+  /** Creates the writer of the cache file for the patch that a {@link PatchHead} describes. */
   @FunctionalInterface
   public interface WriterFactory {
     PatchWriter open(PatchHead head) throws IOException, FailureException;
@@ -28,13 +28,14 @@ public final class RelayedPatch implements AutoCloseable {
   private Optional<Draft> draft = Optional.empty();
 
   /**
-   * @param opener empty for a region without sites, which keeps nothing
+   * Prepares to cache a received patch for other regions.
+ * @param opener creates the cache file; empty if this region is not a hub, so that nothing is cached
    */
   public RelayedPatch(Optional<WriterFactory> opener) {
     this.opener = opener;
   }
 
-  /** Starts to keep the patch with this head. Allowed once. */
+  /** Creates the cache file for the incoming patch that {@code head} describes. Call it at most once. */
   public synchronized void begin(PatchHead head) {
     try {
       if (opener.isPresent()) {

@@ -20,7 +20,7 @@ public final class InboundLinks {
    * The link from one region.
    *
    * @param speeds how fast one connection is, as each job has measured it
-   * @param survey one attempt answers the source's questions, and the others wait for that
+   * @param survey the lock that lets one attempt at a time run a fingerprint exchange
    */
   record Link(
       LinkConnectionScaler connections,
@@ -56,7 +56,7 @@ public final class InboundLinks {
     return from(region).rate().bytesPerSecond();
   }
 
-  /** Whether one connection per attempt may be too few. */
+  /** Whether the round trip to this region is so long that an attempt may need several connections. */
   public boolean hasHighLatency(RegionId region) {
     return from(region).connections().hasHighLatency();
   }

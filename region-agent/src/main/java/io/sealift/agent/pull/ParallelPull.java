@@ -25,7 +25,7 @@ final class ParallelPull {
    * threads.
    */
   interface FetchStrategy {
-    /** The blocks that this strategy must still try. */
+    /** Returns the missing blocks that this strategy should still try to fetch. */
     BlockSet open();
 
     /**
@@ -38,7 +38,7 @@ final class ParallelPull {
     PartFetcher over(SegmentPull pull);
   }
 
-  /** Gets blocks that only this thread has taken. */
+  /** Fetches one part of a segment: a set of blocks that is assigned to the calling thread alone. */
   @FunctionalInterface
   interface PartFetcher {
     void get(BlockSet part) throws FailureException;
@@ -111,13 +111,13 @@ final class ParallelPull {
     notifyAll();
   }
 
-  /** The largest part for the attempt's own thread. */
+  /** Returns how many bytes the attempt's main thread may fetch in one request. */
   private long ownPartBytes() {
     return link.hasHighLatency() ? furtherPartBytes() : pull.rate().region().requestBytes();
   }
 
   /**
-   * The largest part for an additional thread. A rate-limited copy gets small parts, so that it
+   * Returns how many bytes an additional thread may fetch as one part. A rate-limited copy gets small parts, so that it
    * keeps its rate and adapts quickly to a new limit.
    */
   private long furtherPartBytes() {

@@ -50,7 +50,7 @@ final class PatchWindowFetcher implements ParallelPull.FetchStrategy {
   private volatile boolean isUseless;
 
   /**
-   * Prepares a try.
+   * Creates a fetcher for one pass over the patch file's windows. A retry uses a new fetcher.
    *
    * @param tried the blocks that need no further fetch, shared by all tries. It is guarded by this
    *     object

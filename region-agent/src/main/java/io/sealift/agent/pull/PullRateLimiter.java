@@ -29,7 +29,7 @@ final class PullRateLimiter {
     return region;
   }
 
-  /** The lower of both limits. */
+  /** Returns the lower of the job's and the region's rate limit. */
   long bytesPerSecond() {
     return Math.min(context.rateLimiter().bytesPerSecond(), region.bytesPerSecond());
   }
@@ -54,7 +54,7 @@ final class PullRateLimiter {
   }
 
   /**
-   * Records time only after a wait. Otherwise other threads' work would count as waiting for the
+   * Adds the elapsed time to the timer's rate-limit stage, but only if this thread has waited. Otherwise other threads' work would count as waiting for the
    * limit.
    */
   private void book(boolean hasWaited) {

@@ -23,7 +23,7 @@ final class PullThreads implements AutoCloseable {
   /** After this number of failures, no more threads are started. */
   private static final int MAX_FAILURES = LinkConnectionScaler.MAX;
 
-  /** Pulls until nothing is left. */
+  /** The body of one additional thread, which fetches parts of the segment until none is left. */
   @FunctionalInterface
   interface Work {
     void run(StopSignal stop) throws FailureException;
@@ -35,7 +35,7 @@ final class PullThreads implements AutoCloseable {
   private int failures;
   private boolean ended;
 
-  /** Starts without threads, and counts the attempt's own connection until it is closed. */
+  /** Creates an empty thread group, and registers the attempt's first connection with the link until {@link #close}. */
   PullThreads(LinkConnectionScaler link, AttemptContext context) {
     this.link = link;
     this.context = context;
@@ -55,7 +55,7 @@ final class PullThreads implements AutoCloseable {
     return true;
   }
 
-  /** Starts no more threads, because each part has one. */
+  /** Stops further threads from starting, because every remaining part of the segment is already being fetched. */
   void isServed() {
     link.markSaturated(context.attempt());
   }

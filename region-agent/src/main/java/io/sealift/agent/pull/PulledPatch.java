@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The patch of one segment at its source. It only saves traffic: if the source has none, or if it
+ * Downloads one segment's patch from the source region, and applies it. A patch only saves traffic: if the source has none, or if it
  * is damaged or hostile, blocks stay missing and are fetched whole. An outage fails the attempt,
  * because waiting is cheaper than whole blocks on a slow link. Confined to the attempt's thread.
  */
@@ -54,9 +54,9 @@ public final class PulledPatch implements AutoCloseable {
   record File(String path, PatchKey key, PatchHead head) {}
 
   /**
-   * This region's older version.
+   * The older version in this region, to which the patch is applied.
    *
-   * @param reuse what the source may use of it
+   * @param reuse whether the patch may reuse any bytes of that version, or only whole pages
    */
   public record LocalDeltaBase(
       DeltaBases snapshots, SnapshotId id, DeltaBase version, ReuseGranularity reuse) {}

@@ -47,7 +47,7 @@ public final class PulledSegment implements AutoCloseable {
   }
 
   /**
-   * Returns the head, with hashes that match the digest. Any thread may call it, with its own pull.
+   * Returns the segment's block table. The first call fetches it, and checks its hashes against the digest. Each calling thread must pass a separate {@link SegmentPull}.
    *
    * @throws FailureException with {@code DIGEST_MISMATCH} if the hashes differ, {@code
    *     SOURCE_CORRUPT} or {@code TRANSFER_CORRUPT} if the head is damaged, or {@code
@@ -68,7 +68,7 @@ public final class PulledSegment implements AutoCloseable {
     return opener.head();
   }
 
-  /** Fails with {@code DIGEST_MISMATCH} unless the disk has these blocks. */
+  /** Fails with {@code DIGEST_MISMATCH} unless these block hashes match the disk's verified hashes. */
   void require(BlockHashes hashes) throws FailureException {
     disk.require(hashes);
   }

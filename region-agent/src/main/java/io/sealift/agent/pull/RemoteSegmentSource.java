@@ -16,9 +16,9 @@ final class RemoteSegmentSource implements SegmentSource {
   private ByteBuffer arriving;
 
   /**
-   * Creates a source.
+   * Creates a block source that fetches through {@code pull}.
    *
-   * @param arriving for a block that is fetched whole. If it is too small, a larger one is created
+   * @param arriving the receive buffer for a block that is fetched whole. If it is too small, a larger one is created
    *     at the first such block
    */
   RemoteSegmentSource(SegmentPull pull, PulledSegment segment, ByteBuffer arriving) {

@@ -67,7 +67,7 @@ public final class SegmentPull implements AutoCloseable {
   private boolean needsAll;
 
   /**
-   * Selects the source agent. All parts come from the same agent, which reads the segment from its
+   * The seed that selects the source agent. All parts come from the same agent, which reads the segment from its
    * bucket only once.
    */
   private long order = ThreadLocalRandom.current().nextLong();
@@ -120,7 +120,7 @@ public final class SegmentPull implements AutoCloseable {
     return speed().sendMode(wanted.transfer(), rate.bytesPerSecond());
   }
 
-  /** Whether a patch is wanted without a further measurement. */
+  /** Whether a patch is already preferred to whole blocks, so no link speed test is needed. */
   public boolean prefersPatch() {
     return way() == LinkSpeed.SendMode.PATCH;
   }
@@ -138,7 +138,7 @@ public final class SegmentPull implements AutoCloseable {
     order = wanted.source().snapshotId().value().hashCode();
   }
 
-  /** Returns the path of one of the segment's files. */
+  /** Returns the URL path of the segment's file or patch at the source agent's block port. */
   String path(BlockPath.Kind kind) {
     return BlockPath.of(kind, wanted.source().snapshotId(), segment());
   }
@@ -161,7 +161,7 @@ public final class SegmentPull implements AutoCloseable {
     need(path(BlockPath.Kind.SEGMENTS), head.rangesOf(blocks));
   }
 
-  /** Whether the byte at this position is among the needed ones. */
+  /** Whether the byte at this position of the file is in the ranges set by {@link #need}. */
   boolean needs(long offset) {
     return needed.stream().anyMatch(range -> range.first() <= offset && offset < range.end());
   }
@@ -294,7 +294,7 @@ public final class SegmentPull implements AutoCloseable {
     }
   }
 
-  /** Fills the buffer with needed bytes from this position. */
+  /** Fills the buffer from this offset of the remote file. Reconnects if the connection breaks. */
   void readAt(long offset, ByteBuffer target) throws FailureException {
     int start = target.position();
     stop.check();
@@ -313,13 +313,13 @@ public final class SegmentPull implements AutoCloseable {
         received(target.position() - start);
         return;
       } catch (FailureException e) {
-        // All agents were asked, and none answers. Users see the reason when the attempt ends.
+        // If connecting has timed out, no source agent answers. Then fail now instead of retrying.
         boolean isSilent =
             body == null && System.nanoTime() - tried > SourceAgents.TIMEOUT.toNanos();
         disconnect();
         @Nullable AgentName failed = serving;
         if (failed != null) {
-          // Another agent may be healthy.
+          // Record this source agent's failure, so that the retry prefers another agent.
           sources.agents().failed(failed, e);
         }
         if (breaks >= MAX_BREAKS || isSilent || !SourceAgents.retryMayHelp(e.code())) {

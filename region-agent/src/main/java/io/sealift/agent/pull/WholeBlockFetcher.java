@@ -7,9 +7,9 @@ import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
 
 /**
- * Gets blocks as the source stores them.
+ * Fetches a segment's missing blocks whole, as the source stores them, without a patch.
  *
- * @param own the pull of the attempt's own thread
+ * @param own the connection of the attempt's main thread
  */
 public record WholeBlockFetcher(SegmentPull own, PulledSegment segment, SegmentReceiver receiver)
     implements ParallelPull.FetchStrategy {

@@ -11,7 +11,7 @@ import java.util.Optional;
  * at full speed. Thread-safe.
  */
 public final class RegionRateLimiter {
-  /** Ethernet, IP and TCP add 66 bytes to each 1448. */
+  /** Payload bytes per byte of packet headers: Ethernet, IP and TCP add 66 bytes to every 1448 bytes of payload. */
   private static final int BYTES_PER_HEADER_BYTE = 22;
 
   private static final int REQUESTS_PER_SECOND = 8;
@@ -44,7 +44,7 @@ public final class RegionRateLimiter {
   /**
    * Waits until these bytes may be requested. Returns whether it waited.
    *
-   * @throws FailureException {@code PAUSED} while the region is off
+   * @throws FailureException {@code PAUSED} while the region's bandwidth limit is 0
    */
   public boolean acquire(long bytes, StopSignal stop) throws FailureException {
     requireOn();

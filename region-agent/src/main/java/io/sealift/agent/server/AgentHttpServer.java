@@ -17,12 +17,12 @@ import java.util.concurrent.TimeUnit;
 
 /** An HTTP server of an agent, with limits. By default, Vert.x has no timeouts. Thread-safe. */
 public abstract class AgentHttpServer {
-  // On a long link, an agent opens up to 32 connections to another one. All ports share the limit.
+  // The connection limit for all ports together. It is high, because each peer on a high-latency link opens up to 32 connections.
   private static final int MAX_CONNECTIONS = 4096;
   private static final Duration HEAD = Duration.ofSeconds(20);
   private static final Duration IDLE = Duration.ofMinutes(1);
   private static final int MAX_INITIAL_LINE_BYTES = 1024;
-  // A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
+  // The limit for a request's headers. A ticket has up to 8 KiB, and a bitmap of 4096 blocks has 1 KiB in hexadecimal.
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   final Vertx vertx;
@@ -41,7 +41,7 @@ public abstract class AgentHttpServer {
         new ConnectionGuard.Limits(MAX_CONNECTIONS, HEAD, IDLE));
   }
 
-  /** HTTP/1.1 only, no compression, with timeouts and limited heads. */
+  /** Returns the common server options: HTTP/1.1 only, no compression, an idle timeout, and size limits for request headers. */
   static HttpServerOptions serverOptions() {
     return new HttpServerOptions()
         .setIdleTimeout(Math.toIntExact(IDLE.toSeconds()))
@@ -54,7 +54,7 @@ public abstract class AgentHttpServer {
         .setUseAlpn(false)
         .setCompressionSupported(false)
         .setDecompressionSupported(false)
-        // With these extensions, each request in a long pipeline fails with a stack trace.
+        // Disable WebSocket compression: with it, each request in a long pipeline fails with a stack trace.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setTcpNoDelay(true)
@@ -76,7 +76,7 @@ public abstract class AgentHttpServer {
     server.requestHandler(
         request -> {
           ConnectionGuard.GuardedConnection place = ConnectionGuard.connectionOf(request);
-          // Disconnect instead of refusing, because the block port would have to sign a refusal.
+          // If the connection may send no more requests, close it without a response, because the block port would have to sign an error response.
           if (!place.admitsRequest()) {
             place.abort();
             return;
@@ -84,7 +84,7 @@ public abstract class AgentHttpServer {
           place.requestReceived();
           request.response().endHandler(ended -> place.responseSent());
           if (request.headers().contains(ReleaseHeader.NAME)) {
-            // Set the release header last, because a refusal clears the headers.
+            // Set the release header last, because building an error response clears the headers.
             request
                 .response()
                 .headersEndHandler(

@@ -16,8 +16,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * The uploads and downloads that users announced and did not start yet. Each one can start once,
- * and only soon. So an eavesdropper at the block port cannot replay a request. Safe for use by many
+ * The uploads and downloads that users have registered at the control port, but not yet started at the block port. Each can start only once, within a minute. So an eavesdropper at the block port cannot replay a request. Safe for use by many
  * threads.
  */
 final class AnnouncedTransfers {
@@ -30,9 +29,9 @@ final class AnnouncedTransfers {
    * @param request the path of the only request that may start it
    * @param stop ends the transfer when its ticket is withdrawn
    * @param key seals the bytes of this transfer
-   * @param transfer how the blocks cross
+   * @param transfer whether blocks are sent whole or as a patch
    */
-  @SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+  @SuppressWarnings("ArrayRecordComponent") // equals() is never called.
   record AnnouncedTransfer(
       String request,
       TransferTicket.OfUser ticket,
@@ -51,7 +50,7 @@ final class AnnouncedTransfers {
 
   private final LongSupplier nanoTime;
 
-  // Oldest first.
+  // The transfers that have not started yet, by their Authorization header, oldest first.
   private final Map<String, Entry> waiting = new LinkedHashMap<>();
   private final FairShareLimiter<AccountId> places = new FairShareLimiter<>(MAX_WAITING);
 

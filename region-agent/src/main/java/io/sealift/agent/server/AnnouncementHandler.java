@@ -24,8 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Accepts a read session, or the transfer of one segment of a user's disk. It then starts at the
- * block port. Safe for use by many threads.
+ * Handles the control port request with which a client announces a read session, or the upload or download of one segment. After this authorization, the client transfers the data at the block port. Safe for use by many threads.
  */
 public final class AnnouncementHandler {
   static final Pattern PATH =
@@ -45,7 +44,7 @@ public final class AnnouncementHandler {
     this.ids = ids;
   }
 
-  /** Whether a request, at either port, is for the transfer of a segment. */
+  /** Whether a request, at the control port or the block port, is for the transfer of a segment. */
   static boolean handles(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
         && PATH.matcher(String.valueOf(request.path())).matches();
@@ -57,7 +56,7 @@ public final class AnnouncementHandler {
         && SESSION.matcher(String.valueOf(request.path())).matches();
   }
 
-  /** Checks the ticket of an announcement. Then the transfer may start. */
+  /** Authorizes and registers the transfer that a client announces. Returns the block port's address, and the id with which the client starts the transfer there. */
   SegmentTransfer.Ready accept(
       HttpServerRequest request, byte[] body, TraceParent trace, Endpoint blockPort)
       throws HttpRefusalException {
@@ -90,7 +89,7 @@ public final class AnnouncementHandler {
   record AuthorizedTransfer(TransferTicket.OfUser ticket, StopSignal stop) {}
 
   /**
-   * Checks the request's ticket, or a host's proof in its place.
+   * Authorizes a transfer by the request's ticket, or by a host's proof that it holds an access key.
    *
    * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
    */

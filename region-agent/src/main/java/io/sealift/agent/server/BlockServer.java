@@ -54,7 +54,7 @@ public final class BlockServer extends AgentHttpServer {
   private static final int KEY_AWAY = 424;
   private static final int STORE_AWAY = 502;
 
-  /** The status if a patch or check is unavailable. Whole blocks may still be pulled. */
+  /** The HTTP status if a patch or block check is unavailable. Whole blocks may still be pulled. */
   private static final int UNABLE = 409;
 
   /** How long a request waits for a patch: less than the client's read timeout of 15 s. */
@@ -76,21 +76,21 @@ public final class BlockServer extends AgentHttpServer {
   }
 
   /**
-   * The files that the port sends, and their check.
+   * Supplies the segment files and patches that the block port serves, and checks stored blocks.
    *
-   * @param relayBytes the memory for files that {@code sendfile} cannot reach
+   * @param relayBytes the heap budget for sending files that are in a bucket
    */
   public record Content(
       CommittedSegments segments, PatchFiles patches, BlockChecker checks, long relayBytes) {}
 
-  /** See {@link PatchService#get}. */
+  /** Supplies the patch file of a segment, and computes it first if it is not cached. */
   @FunctionalInterface
   public interface PatchFiles {
     CompletableFuture<Path> get(TransferTicket.Pull ticket, PatchKind kind, int segment)
         throws FailureException;
   }
 
-  /** See {@link CommittedSnapshots#check}. */
+  /** Checks a stored block for damage, after another agent has received it corrupted. */
   @FunctionalInterface
   public interface BlockChecker {
     void check(TransferTicket.Pull ticket, int segment, int block) throws FailureException;
@@ -110,7 +110,7 @@ public final class BlockServer extends AgentHttpServer {
   private final BrokenTransfers broken = new BrokenTransfers();
 
   /**
-   * @param users handles a request of a user, or returns false
+   * Creates the server. {@code users} handles user transfers, and returns false for the rest.
    */
   public BlockServer(
       Vertx vertx,
@@ -147,13 +147,13 @@ public final class BlockServer extends AgentHttpServer {
   private void respond(HttpServerRequest request, Future<Runnable> answer) {
     answer
         .onSuccess(Runnable::run)
-        // A refusal is signed, which would block the event loop.
+        // Send the error from a worker thread, because signing it would block the event loop.
         .onFailure(
             problem ->
                 vertx.executeBlocking(Executors.callable(() -> refuse(request, problem)), false));
   }
 
-  /** Checks the request and prepares its answer. The result sends the answer. */
+  /** Validates and authorizes the request, and returns an action that sends the response. */
   private Runnable answer(HttpServerRequest request) throws HttpRefusalException {
     if (isStopping()) {
       throw new HttpRefusalException(503, "agent is stopping");
@@ -236,7 +236,7 @@ public final class BlockServer extends AgentHttpServer {
     };
   }
 
-  /** Maps a patch's failure to a status. In an outage a site waits, as whole blocks cost more. */
+  /** Maps a failure to provide a patch to an HTTP error. Outages get a status that is retried. */
   private static HttpRefusalException noPatch(Throwable problem) {
     Throwable cause =
         problem instanceof CompletionException
@@ -352,7 +352,7 @@ public final class BlockServer extends AgentHttpServer {
         .onComplete(sent -> ended.run())
         .onFailure(
             problem -> {
-              // It is normal that a client stops reading. An error of the disk is not.
+              // Log at debug level, as clients often disconnect. noteDamage handles disk errors.
               LOGGER.atDebug().setCause(problem).log("segment was not sent to its end");
               noteDamage(selection, problem);
               request.connection().close();

@@ -43,7 +43,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /** The low-water mark: below it, the socket is read again. */
   private static final int LOW_WAITING_BYTES = MAX_WAITING_BYTES / 2;
 
-  /** How long {@link #MIN_BYTES} may take. A client that sends slowly must not keep a thread. */
+  /** The time within which the next {@link #MIN_BYTES} of the request body must arrive. A client that sends slowly must not keep a thread. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private static final int MIN_BYTES = 64 << 10;
@@ -66,7 +66,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   private volatile boolean closed;
   private ByteBuf current = END;
 
-  /** Reads the body that arrives at this handler of the channel. */
+  /** Creates a reader, which the caller must add to the channel's Netty pipeline. */
   BodyReader(Channel channel) {
     this.channel = channel;
   }
@@ -86,7 +86,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   public static BodyReader of(HttpServerRequest request) {
     Channel channel = ((ConnectionBase) request.connection()).channel();
     BodyReader reader = new BodyReader(channel);
-    // Vert.x is the last handler.
+    // Insert the reader just before Vert.x's handler, which is the last one in the Netty pipeline.
     channel.pipeline().addBefore(channel.pipeline().lastContext().name(), null, reader);
     return reader;
   }
@@ -125,7 +125,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
       channel.config().setAutoRead(false);
     }
     waiting.add(part);
-    // The reader may have taken or discarded the queued parts in the meantime.
+    // Check whether to resume reading the socket, because the consuming thread may have taken or discarded the queued parts in the meantime.
     resume();
   }
 

@@ -18,7 +18,7 @@ public final class BrokenTransfers {
 
   private record Segment(SnapshotId snapshot, int number) {}
 
-  /** Stores the reason. If there are too many, drops one. */
+  /** Records why sending this segment was aborted. If the cache is full, one entry is evicted. */
   public void note(SnapshotId snapshot, int segment, String reason) {
     reasons.put(new Segment(snapshot, segment), reason);
   }

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * available.
  */
 public final class CongestionControlTuner {
-  /** A round trip below this number of microseconds is short. */
+  /** The round-trip time in microseconds below which BBR is turned off. */
   private static final long SHORT_MICROS = 1_000;
 
   private static final Logger LOGGER = LoggerFactory.getLogger(CongestionControlTuner.class);
@@ -38,7 +38,7 @@ public final class CongestionControlTuner {
     return new RawUnixChannelOption("TCP_CONGESTION", IPPROTO_TCP, TCP_CONGESTION, bytes);
   }
 
-  /** Checks a connection that was just accepted. Must be called on its event loop. */
+  /** Switches a newly accepted connection from BBR to CUBIC if its round trip is short. Must be called on its event loop. */
   public static void tune(HttpConnection connection) {
     if (connection instanceof ConnectionBase base) {
       tune(base.channel());

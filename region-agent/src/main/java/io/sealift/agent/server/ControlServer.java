@@ -28,9 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The control port: grants, manifests and fingerprint exchanges for agents, announcements of
- * uploads and downloads for users, key trials for coordinators, and {@link HostApi}. Every request
- * needs TLS, and all but the greeting a ticket or a host's proof.
+ * The HTTPS server of an agent's control port. It serves grants, manifests and fingerprint exchanges to agents, authorizes users' uploads and downloads, tests keys for coordinators, and serves {@link HostApi}. Every request except {@link HostApi#GREET} needs a ticket, or a host's proof that it holds an access key.
  */
 public final class ControlServer extends AgentHttpServer {
   private static final int MAX_BODY_BYTES = 96 << 10;
@@ -64,7 +62,8 @@ public final class ControlServer extends AgentHttpServer {
   }
 
   /**
-   * @param blockPort carries the bytes of transfers that are announced here
+   * Creates a server that does not listen yet.
+ * @param blockPort supplies the address to which clients are sent for the data of their transfers
    */
   public ControlServer(
       Vertx vertx,
@@ -78,7 +77,7 @@ public final class ControlServer extends AgentHttpServer {
             .setSsl(true)
             .setEnabledSecureTransportProtocols(Set.of("TLSv1.3"))
             .setKeyCertOptions(KeyCertOptions.wrap(certificate.keyManagers()))
-            // Users have no certificate. Agents that request a grant need one.
+            // A client certificate is optional, because users have none. Only agents that request a grant need one.
             .setClientAuth(ClientAuth.REQUEST)
             .setTrustOptions(TrustOptions.wrap(ClientCertificates.trustAnyAgentKey()))
             .setHandle100ContinueAutomatically(true));
@@ -145,7 +144,7 @@ public final class ControlServer extends AgentHttpServer {
       answers.refuse(e);
       return;
     }
-    // The body fails only if the client has left.
+    // No failure handler is needed: reading the body fails only if the client has disconnected.
     request.body().onSuccess(body -> receiver.accept(body.getBytes()));
   }
 

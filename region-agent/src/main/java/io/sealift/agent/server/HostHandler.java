@@ -45,7 +45,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Answers {@link HostApi}, admits the reads of hosts, and records both. Safe for use by many
+ * Serves {@link HostApi}, authorizes hosts to read images, and writes audit records for these requests. Safe for use by many
  * threads.
  */
 public final class HostHandler {
@@ -95,11 +95,11 @@ public final class HostHandler {
     return access.greet(certificateSha256);
   }
 
-  /** Answers a request for which {@link #isPost} is true. */
+  /** Handles a host's POST request: finds images, or creates or unwraps the key of a VM's disk. Returns the response body. */
   Object answer(HttpServerRequest request, byte[] body, TraceParent trace) {
     AuditedRequest call = new AuditedRequest(request, "POST " + request.path(), trace);
     if (matches(HostApi.FIND_IMAGES, request)) {
-      // Hosts poll, so only refusals are recorded.
+      // Audit an image lookup only if it is refused, because hosts poll frequently.
       return call.run(key -> access.find(key, parse(body, HostApi.ImageSelector.class)));
     }
     HostApi.DiskPassphrase made =
@@ -113,7 +113,7 @@ public final class HostHandler {
     return made;
   }
 
-  /** Turns a host's proof into a ticket. Empty if the request has no proof. */
+  /** Authenticates a host by its {@link HostProof}, and authorizes it to read the snapshot. Empty if the request has no proof. */
   Optional<AnnouncementHandler.AuthorizedTransfer> admit(
       HttpServerRequest request, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
@@ -132,7 +132,7 @@ public final class HostHandler {
       }
       return Optional.of(admitted);
     } catch (RefusedException e) {
-      // Clients treat these statuses as they do for a ticket.
+      // Use the same HTTP statuses as for a refused ticket, so that clients handle both cases alike.
       throw new HttpRefusalException(isTemporary(e) ? 503 : 401, e.refusal().message());
     }
   }
@@ -195,7 +195,7 @@ public final class HostHandler {
               : Optional.empty();
     }
 
-    /** Does the work for the authenticated caller, and records a refusal. */
+    /** Authenticates the host, and runs {@code work} with its access key. Writes an audit record if the request is refused. */
     <T> T run(Function<HostAccessKey, T> work) {
       String outcome = "refused";
       try {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The bodies of a request and of its response, which are open at the same time. Created on the
+ * A full-duplex byte stream that reads an HTTP request's body and writes its response's body. Created on the
  * event loop, then used by one other thread.
  */
 final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoCloseable {
@@ -50,7 +50,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
     return new HttpBodyTransport(Optional.empty(), request.response(), stop);
   }
 
-  // The frame is passed on before the wait, so that a failure leaves no gap before the refusal.
+  // Queues the frame first, and then waits for the previous write. So if the wait fails, no frame is missing from the stream before the error message that follows.
   @Override
   public void write(ByteBuffer frame) throws FailureException {
     CompletableFuture<Void> before = lastWrite.toCompletionStage().toCompletableFuture();
@@ -90,7 +90,7 @@ final class HttpBodyTransport implements SealedChannel.ByteTransport, AutoClosea
   }
 
   /**
-   * Always false: waiting input is never a refusal here, but only a client's pipelined messages.
+   * Always returns false. Callers use this method to detect an early error message from the peer, but a client's pending input is only pipelined data.
    */
   @Override
   public boolean hasInput() {

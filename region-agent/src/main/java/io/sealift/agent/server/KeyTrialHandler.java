@@ -15,12 +15,12 @@ import io.sealift.security.ticket.TransferTicket;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 
-/** Tries keys for a coordinator. Each request needs a ticket. The keys never leave the agent. */
+/** Tests, at a coordinator's request, whether a key of this region can wrap and unwrap a data key. Each request needs a ticket. The keys never leave the agent. */
 record KeyTrialHandler(TicketAuthorizer gate, KeyWrapper keys) {
-  // Real ids are much longer, so no real data key is ever wrapped for this snapshot.
+  // A dummy snapshot id for key tests. Real ids are much longer, so no real data key is ever wrapped for this snapshot.
   private static final SnapshotId NO_SNAPSHOT = new SnapshotId("s-0");
 
-  /** Tests a key with a data key that never seals anything. Returns an empty JSON object. */
+  /** Tests a key by wrapping and unwrapping a throwaway data key. Returns an empty JSON object. */
   String handle(HttpServerRequest request, byte[] body, TraceParent trace)
       throws HttpRefusalException, KmsException {
     TransferTicket.TryKey ticket = gate.require(request, TransferTicket.TryKey.class);

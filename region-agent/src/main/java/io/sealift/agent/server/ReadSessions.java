@@ -26,7 +26,7 @@ final class ReadSessions {
    */
   private static final int WINDOW = 256;
 
-  /** {@code used} stores the highest number of a request for each remainder by {@link #WINDOW}. */
+  /** A read session with its replay protection: {@code used[n % WINDOW]} holds the highest request number {@code n} seen for that index. */
   private record Session(AnnouncedTransfer announced, AtomicLongArray used) {}
 
   private final Cache<String, Session> sessions =

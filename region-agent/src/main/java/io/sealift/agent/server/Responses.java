@@ -27,7 +27,7 @@ import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends one request with JSON or with a refusal. */
+/** Writes the response to one HTTP request: a JSON body or an error. */
 final class Responses {
   private static final Logger LOGGER = LoggerFactory.getLogger(Responses.class);
   private static final long DISCARD_MILLIS = 2000;
@@ -48,12 +48,12 @@ final class Responses {
     return trace;
   }
 
-  /** Sends refusals through this channel from now on. The response's status is then always 200. */
+  /** Sends errors as messages of this encrypted channel from now on. The response's status is then always 200. */
   void sealWith(SealedChannel sealed) {
     channel = Optional.of(sealed);
   }
 
-  /** Ends a response that went through the channel. */
+  /** Ends a response that was streamed through the encrypted {@link SealedChannel}. */
   void endSealed() {
     if (!request.response().closed()) {
       request
@@ -73,8 +73,7 @@ final class Responses {
   }
 
   /**
-   * Refuses an unknown path, and names a difference of releases. A newer client must not take a
-   * path that this release lacks for a missing image.
+   * Responds to an unknown URL path. If the client runs another release, the error says so, because the client could mistake a plain 404 for a missing image.
    */
   void refuseUnknownPath() {
     ReleaseHeader.advice("this site", request.getHeader(ReleaseHeader.NAME))
@@ -176,7 +175,7 @@ final class Responses {
     response.end(body).onComplete(ended -> context.runOnContext(afterwards -> discardRest()));
   }
 
-  // Closing at once would reset the connection while the client still sends. The client would then
+  // Drains the unread request body before closing. Closing at once would reset the connection while the client still sends. The client would then
   // never read the response.
   private void discardRest() {
     if (!request.isEnded()) {
@@ -195,7 +194,7 @@ final class Responses {
         .onFailure(this::fail);
   }
 
-  /** Runs an action a while after the client has left without its answer. */
+  /** Runs the action two seconds after the client has disconnected without waiting for the response. */
   void whenAbandoned(Runnable action) {
     request.response().closeHandler(closed -> vertx.setTimer(DISCARD_MILLIS, late -> action.run()));
   }

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends files that {@code sendfile} cannot reach, piece by piece. A slow reader holds one piece of
+ * Streams segment files from a bucket to other agents through a buffer, because {@code sendfile} works only for local files. A slow reader holds one piece of
  * memory, and no thread. Safe for use by many threads.
  */
 final class SegmentRelay {
@@ -31,14 +31,14 @@ final class SegmentRelay {
   private final Semaphore memory;
   private final Counter sentBytes;
 
-  /** {@code memory} has one permit for each byte. */
+  /** Creates the relay. {@code memory} limits its buffers, with one permit for each byte. */
   SegmentRelay(Vertx vertx, Semaphore memory, MeterRegistry meters) {
     this.vertx = vertx;
     this.memory = memory;
     this.sentBytes = meters.counter(MetricNames.BYTES, "path", "relayed");
   }
 
-  /** Takes over the file. The result must be run on the event loop, and sends the range. */
+  /** Takes ownership of the file, and returns an action that sends the byte range as the response body. The action must run on the event loop. */
   Runnable prepare(HttpServerRequest request, StoredFile file, ByteRange range)
       throws HttpRefusalException {
     int bytes = pieceBytes(range.length());

@@ -65,7 +65,7 @@ public final class UploadHandler {
   private final PatchBufferPool turns = new PatchBufferPool(0);
 
   /**
-   * Lets one upload of each account wait for {@link #turns}, so that no account crowds out another.
+   * One mutex per account, which lets only one of its uploads at a time queue for the shared patch buffers, so that no account crowds out another.
    */
   private final LoadingCache<AccountId, PatchBufferPool> accountTurns =
       Caffeine.newBuilder().weakValues().build(account -> new PatchBufferPool(0));
@@ -81,7 +81,8 @@ public final class UploadHandler {
       Caffeine.newBuilder().maximumSize(MAX_LINKS).build(job -> new LinkSpeed());
 
   /**
-   * @param attempts the runner of the agent's tasks. Uploads count as its attempts
+   * Creates the handler.
+ * @param attempts the runner of the agent's tasks, which also tracks each upload as a running attempt
    */
   public UploadHandler(
       UnfinishedSnapshots unfinished,
@@ -115,7 +116,7 @@ public final class UploadHandler {
     return new AttemptContext(dependencies, trace, head, attempt, StopPolicy.CANCEL_OR_PAUSE);
   }
 
-  /** Receives the segment. The last message names the attempt that wrote its file. */
+  /** Receives and stores one segment, reports it to the engine, and then sends the client the id of the attempt that wrote the segment's file. */
   void handle(
       AttemptContext context, AnnouncedTransfer transfer, int segment, SealedChannel channel)
       throws HttpRefusalException, FailureException, ReportFailedException {
@@ -135,7 +136,7 @@ public final class UploadHandler {
                 context.rateLimiter().acquire(bytes, channel.whileWorking());
               });
       Upload upload = new Upload(context, transfer, ticket, channel, source, received);
-      // A quota counts one file for each segment, so a segment that has a file gets no other one.
+      // If the segment was uploaded before, compare hashes instead of writing a second file, because the quota counts only one file per segment.
       List<SegmentFileName> earlier = unfinished.store().files(ticket.snapshotId(), segment);
       SegmentReceipt receipt =
           earlier.isEmpty() ? seal(upload, target) : compare(upload, target, earlier.get(0));
@@ -235,7 +236,7 @@ public final class UploadHandler {
       receiver.take(older);
       if (receiver.wantsPatch(
           source, link, link.sendMode(transfer, upload.context().rateLimiter().bytesPerSecond()))) {
-        // A ticket names only an older version that its holder may read.
+        // Patching leaks nothing to the uploader, because a ticket names only an older version that the uploader may read anyway.
         source.patch(
             receiver,
             older,

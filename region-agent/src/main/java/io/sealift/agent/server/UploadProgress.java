@@ -38,7 +38,7 @@ final class UploadProgress implements StopSignal {
     return context.isGivenUp();
   }
 
-  /** Returns a writer that counts the blocks. */
+  /** Wraps the writer so that each written block is reported as progress. */
   SegmentWriter counting(SegmentWriter writer) {
     return block -> {
       writer.write(block);
@@ -49,8 +49,7 @@ final class UploadProgress implements StopSignal {
   }
 
   /**
-   * Returns a lender that waits for a turn in its account, then among all uploads, and then in the
-   * pool.
+   * Returns a source of patch buffers that queues fairly: first behind the account's other uploads, then behind all uploads, and then for the shared pool.
    */
   PatchBuffers.Lender lender(
       PatchBufferPool accountTurns, PatchBufferPool turns, PatchBufferPool pool) {

@@ -74,7 +74,7 @@ public final class UserTransfers implements AutoCloseable {
   }
 
   /**
-   * Carries the messages of an announced transfer over the block port. Returns false if the request
+   * Serves a block port request for an upload, download or read that the client has registered at the control port. Returns false if the request
    * is for something else.
    */
   public boolean serve(HttpServerRequest request) {

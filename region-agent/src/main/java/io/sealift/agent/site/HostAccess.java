@@ -33,8 +33,7 @@ import java.util.function.BooleanSupplier;
 public final class HostAccess {
 
   /**
-   * The silence after which the site counts as offline, if Kafka is also unreachable. Silence alone
-   * is not enough, because coordinators announce their time only once a minute.
+   * How long without a coordinator's message until the site counts as offline, if Kafka is also unreachable. Otherwise a longer limit applies, because coordinators announce their time only once a minute.
    */
   private static final Duration CUT_OFF_AFTER = Duration.ofSeconds(25);
 
@@ -60,8 +59,7 @@ public final class HostAccess {
   }
 
   /**
-   * Sets the test for an unreachable Kafka. While it is true, the site counts as offline after a
-   * shorter silence.
+   * Sets the test for an unreachable Kafka. While it is true, the site counts as offline sooner after the last message from a coordinator.
    */
   public void cutOffWhen(BooleanSupplier isKafkaUnreachable) {
     isCutOff = isKafkaUnreachable;
@@ -76,7 +74,7 @@ public final class HostAccess {
   }
 
   /**
-   * Returns the agent's signed greeting, with a new challenge for the host.
+   * Returns the response to a host's first request: the agent's signed certificate hash, and a new challenge that the host must sign to authenticate.
    *
    * @throws RefusedException with {@code UNAVAILABLE} if the agent has no signing key yet
    */
@@ -112,7 +110,7 @@ public final class HostAccess {
     return key;
   }
 
-  /** An authenticated key as the newest view has it. */
+  /** The site's newest view, and the caller's access key with the permissions that this view gives it. */
   record Rights(SiteView view, HostAccessKey key) {}
 
   Rights require(HostAccessKey caller) {
@@ -130,14 +128,14 @@ public final class HostAccess {
     return new Rights(newest, key);
   }
 
-  /** Whether the site refuses all hosts, because it has an offline limit and has just started. */
+  /** Whether the site refuses all hosts, because it has a {@code --max-offline} limit and has not heard from a coordinator since the agent started. */
   boolean awaitsCoordinator() {
     return view.flatMap(own -> own.head().maxOfflineSeconds()).isPresent()
         && (time.silence().isEmpty() || !isCaughtUp);
   }
 
   private void requireContact(long maxSeconds) {
-    // A restarted site cannot know how long it was off.
+    // After a restart, refuse hosts until a coordinator is heard, because the agent cannot know how long the site was offline.
     Optional<Duration> silence = time.silence();
     if (silence.isEmpty() || !isCaughtUp) {
       throw RefusedException.unavailable(
@@ -165,7 +163,7 @@ public final class HostAccess {
   }
 
   /**
-   * Returns the digest that the snapshot must have. Cheap, so that transfers can repeat it.
+   * Checks that the caller may read the snapshot, and returns the snapshot's expected digest. The check is cheap, so a running transfer can repeat it.
    *
    * @throws RefusedException with {@code NO_SUCH_SNAPSHOT} if the caller cannot see it, with the
    *     image's own refusal, or as {@link #find} does
@@ -259,7 +257,7 @@ public final class HostAccess {
     isCaughtUp = true;
   }
 
-  /** Returns as many of the used keys as fit into a report, and forgets them. */
+  /** Removes and returns the ids of recently used access keys, as many as fit into one report to the coordinators. */
   List<String> takeUsedKeys() {
     List<String> taken = usedKeys.stream().limit(AgentMessage.ViewApplied.MAX_ACCESS_KEYS).toList();
     taken.forEach(usedKeys::remove);

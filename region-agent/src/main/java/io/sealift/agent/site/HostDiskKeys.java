@@ -23,7 +23,7 @@ import java.util.Optional;
 
 /**
  * Creates and unwraps the passphrases of VMs' disks. Both the view and the key ring must show the
- * key as enabled, because either of them may be the older one. Safe for use by many threads.
+ * key as enabled, because either of them may be out of date. Safe for use by many threads.
  */
 public record HostDiskKeys(HostAccess access, Kms kms) {
 
@@ -58,7 +58,7 @@ public record HostDiskKeys(HostAccess access, Kms kms) {
    */
   public DiskPassphrase unwrap(HostAccessKey caller, DiskKey disk, TraceParent trace) {
     List<KeyJson> keys = keysFor(caller, disk.owner(), disk.name());
-    // After a restore of the head office, the ring may have a key that the view lacks.
+    // Accept a key that is not in the view: after a restore of the head office, the ring may have a key that the view lacks.
     Optional<KeyJson> key = byId(keys, disk.wrappedKey().keyId().value());
     if (key.flatMap(KeyJson::owner).filter(owner -> !owner.equals(caller.account())).isPresent()) {
       throw noKey(disk.wrappedKey().keyId().value());

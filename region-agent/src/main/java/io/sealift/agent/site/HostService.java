@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the site's view, so that the agent can serve its hosts without a coordinator. A new view
- * takes effect in memory first, so a full or hanging disk cannot delay a withdrawal. The report
- * tells whether it is saved, because a restart goes back to the saved one. Safe for use by many
+ * takes effect in memory first, so a full or hanging disk cannot delay the revocation of a right. The agent reports to the coordinators whether the view is saved, because a restart goes back to the saved one. Safe for use by many
  * threads.
  */
 public final class HostService implements AutoCloseable {
@@ -40,9 +39,9 @@ public final class HostService implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
   /**
-   * The agent that owns the state.
+   * The agent to which a saved view belongs: its name, store and addresses.
    *
-   * @param directory contains only the state
+   * @param directory contains only the files of the saved view
    */
   public record StateOwner(
       AgentName name, StoreId store, Path directory, Supplier<AgentPorts> ports) {}
@@ -79,7 +78,7 @@ public final class HostService implements AutoCloseable {
   }
 
   /**
-   * Opens the saved state, without Kafka. Waits for an outage of Vault or the bucket to end.
+   * Loads the view that was saved before the restart, without Kafka. Waits for an outage of Vault or the bucket to end.
    *
    * @return whether the agent now serves hosts
    */
@@ -108,7 +107,7 @@ public final class HostService implements AutoCloseable {
         known.assume(Optional.of(key.get().ringId()));
         SavedViewFiles opened =
             use(SavedViewFiles.open(owner.directory(), key.get(), kms, context));
-        // Without the time, the view would accept expired access keys again.
+        // Restore the saved coordinator time before the view, or expired access keys could be accepted again.
         access.time().resume(opened.readTime());
         saved = opened.readView();
         saved.ifPresent(listener::restore);
@@ -133,7 +132,7 @@ public final class HostService implements AutoCloseable {
     return opened;
   }
 
-  /** Must be called when the store and the key ring are accepted. Starts the reports. */
+  /** Starts reporting the applied view to the coordinators. Call it once they have accepted the agent's store and key ring. */
   public void joined() {
     access.joined();
     isDue.set(true);
@@ -148,7 +147,7 @@ public final class HostService implements AutoCloseable {
     return access.awaitsCoordinator();
   }
 
-  /** Returns the position of the view that the agent serves. Never waits. */
+  /** Returns the signed position in the journal from which the currently served view was made. Never waits. */
   public Optional<SignedPosition> servedPosition() {
     return access.view().map(view -> view.head().state());
   }
@@ -173,7 +172,7 @@ public final class HostService implements AutoCloseable {
   private void saveIfDue() {
     boolean isReportDue = isDue.getAndSet(false);
     if (isReportDue || hasFailed) {
-      // Outside the lock, because a report may wait for Kafka.
+      // Send the report outside this object's lock, because sending may wait for Kafka.
       save(isReportDue).ifPresent(reporter);
     }
   }
@@ -188,7 +187,7 @@ public final class HostService implements AutoCloseable {
       if (!closed && access.hasJoined()) {
         createIfNeeded();
       }
-      // If the saved state could not be loaded, the time is unknown until the agent has joined.
+      // If no saved view was loaded, save nothing until the agent has joined the cluster, because the coordinators' time is unknown until then.
       if (closed || files.isEmpty() || (!access.hasJoined() && saved.isEmpty())) {
         return Optional.empty();
       }
@@ -211,7 +210,7 @@ public final class HostService implements AutoCloseable {
 
   private void createIfNeeded() throws KmsException, IOException {
     if (files.isEmpty()) {
-      // The key ring may have moved into the bucket since the first try.
+      // Try again to open the saved view, because the key ring may have moved into the bucket since the agent started.
       open();
     }
     Optional<KeyRingId> ring = known.ring().ringId();
@@ -248,7 +247,7 @@ public final class HostService implements AutoCloseable {
     }
   }
 
-  /** Saves the time, so that it does not go back at the next start. */
+  /** Stops the service, and saves the estimate of the coordinators' time, so that it does not go back at the next start. */
   @Override
   public synchronized void close() {
     timer.close();

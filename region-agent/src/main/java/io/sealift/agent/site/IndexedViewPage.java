@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A page of a view, with its images parsed once. */
+/** One of the pages into which a site's view is split, with its image entries parsed for fast lookups. */
 record IndexedViewPage(ViewPage page, List<Entry> images) {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(IndexedViewPage.class);
@@ -105,7 +105,7 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
     return Stream.concat(Stream.of(own), replaced.stream()).toList();
   }
 
-  /** The part that the entries of all releases have. */
+  /** The fields that an image entry has in every release, which can be read even if a newer release wrote the entry. */
   private record StableEntryFields(StableImageFields image, List<ImageId> replaces) {}
 
   private record StableImageFields(

@@ -34,7 +34,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * An agent's saved state, as {@code docs/reference/formats.md} describes it. It is encrypted under
+ * The files in which an agent saves its site's view across restarts (see {@code docs/reference/formats.md}). They are encrypted under
  * the region's key ring, so a writer of the store cannot plant an access key. Each page has its own
  * file, so a change writes little. Used by one thread at a time.
  */
@@ -87,7 +87,7 @@ final class SavedViewFiles implements AutoCloseable {
   /** Creates an empty saved state in the directory, and deletes any earlier one. */
   static SavedViewFiles create(Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
       throws KmsException, IOException {
-    // A writer of the store may have planted a link to the key ring.
+    // Never follow a symbolic link here: an attacker who can write to the store could point it at the key ring's directory.
     if (Files.isSymbolicLink(directory)) {
       Files.delete(directory);
     }
@@ -111,8 +111,7 @@ final class SavedViewFiles implements AutoCloseable {
   }
 
   /**
-   * Returns the key of another agent of this store. A machine that joins again gets a new id, but
-   * hosts must still recognize it in the next outage.
+   * Looks for a saved view's data key under another agent id in this store, to reuse it. Hosts recognize an agent by a signing key derived from that key, so they still trust a machine that has rejoined under a new id.
    */
   private static Optional<StateKey> earlierKey(
       Path directory, KeyRingId ringId, Kms kms, EncryptionContext context)
@@ -162,7 +161,7 @@ final class SavedViewFiles implements AutoCloseable {
     return Optional.of(new SiteView(head, pages));
   }
 
-  /** Writes the head after its pages, so a power cut leaves either the old view or the new one. */
+  /** Saves the view. The file that lists the view's pages is written after the page files, so a power cut leaves either the old view or the new one. */
   void save(SiteView view) throws IOException {
     Set<String> names = new HashSet<>();
     for (IndexedViewPage each : view.pages().values()) {
@@ -190,7 +189,7 @@ final class SavedViewFiles implements AutoCloseable {
     return PAGE + number + "-" + Hashes.sha256Hex(id.getBytes(StandardCharsets.UTF_8));
   }
 
-  // The name is authenticated, so no file can take the place of another.
+  // Encrypts and writes a file. Its name is part of the authenticated data, so an attacker cannot swap files.
   private void write(String name, byte[] plain) throws IOException {
     AtomicFile.writePrivate(
         directory.resolve(name), SealedMessage.seal(key, name, Salts.generate(), plain));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Assembles pages and heads into views. Guarded by its owner's lock. */
+/** Assembles complete views from Kafka messages: {@link ViewPage}s with the content, and a {@link ViewHead} that lists the pages. Not thread-safe. */
 final class ViewAssembler {
 
   private final Map<Integer, IndexedViewPage> received = new HashMap<>();
@@ -23,7 +23,7 @@ final class ViewAssembler {
     unusable.put(key, why);
   }
 
-  /** Present if the newest view has a head or a page that this release must not use. */
+  /** Returns the error if a part of the newest view can only be read by a newer release. */
   Optional<NewerReleaseException> newer() {
     Stream<String> pages =
         waiting.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
@@ -45,7 +45,7 @@ final class ViewAssembler {
     }
   }
 
-  /** Applies the last head, unless it lacks a page or is older. Returns the newest whole view. */
+  /** Builds the view that the last received {@link ViewHead} describes, unless a page is missing or the current view is newer. Returns the newest complete view. */
   Optional<SiteView> assemble() {
     waiting
         .filter(head -> view.filter(own -> head.isOlderThan(own.head())).isEmpty())

@@ -44,7 +44,7 @@ final class ViewListener implements RecordHandler {
       e.newer().ifPresent(why -> assembler.addNewer(String.valueOf(record.key()), why));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
-    // Wait until the topic is read to its end: an earlier head may be stale but not yet compacted.
+    // Apply a view only after reading the topic to its end, because earlier records may describe a stale view that compaction has not removed yet.
     if (isCaughtUp) {
       apply();
     }

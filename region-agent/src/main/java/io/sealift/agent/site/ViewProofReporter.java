@@ -9,8 +9,7 @@ import io.sealift.protocol.view.SignedImage;
 import java.util.List;
 
 /**
- * Adds what only the site's view knows to each list of the store: version numbers that a restored
- * head office must not give again, and revocations that it must not forget. Thread-safe.
+ * A reporter that also sends signed evidence from the site's view whenever a rebuild has read the store's manifests. A head office that was restored from a backup thus learns which version numbers were used and which rights were revoked. Thread-safe.
  */
 public record ViewProofReporter(Reporter next, HostAccess access) implements Reporter {
   @Override

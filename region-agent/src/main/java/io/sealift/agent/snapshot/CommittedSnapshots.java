@@ -86,13 +86,13 @@ public final class CommittedSnapshots implements ReferencedFiles {
       throws StoreException, KmsException {
     try {
       Manifest claims = claims(snapshot);
-      // Confirm the key on each pull, because the other agent already has the data key.
+      // Check on each pull that Vault still allows the key: the puller has cached the data key.
       keys.confirm(claims.wrappedKey(), EncryptionContext.of(claims));
       Optional<SegmentReceipt> receipt = claims.segment(segment);
       if (receipt.isEmpty()) {
         return Optional.empty();
       }
-      // A wrong range must not look like a file that is too short.
+      // Do not pass an out-of-bounds range to the store, which would report the file as damaged.
       boolean fits = range.end() <= receipt.get().storedBytes();
       return Optional.of(
           file(snapshot, receipt.get(), fits ? Optional.of(range) : Optional.empty()));
@@ -135,7 +135,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
           "segment %d of snapshot %s has %d bytes and should have %d"
               .formatted(receipt.segment(), snapshot, file.lengthBytes(), receipt.storedBytes()));
     } catch (StoreException e) {
-      // The manifest may come from the cache although its snapshot was deleted.
+      // Check whether the snapshot was deleted rather than damaged: its manifest may be cached.
       if (e.code() == FailureCode.SOURCE_CORRUPT && store.manifest(snapshot).isEmpty()) {
         throw gone(snapshot);
       }
@@ -167,16 +167,16 @@ public final class CommittedSnapshots implements ReferencedFiles {
     return disk(openToRead(snapshot, Optional.empty()));
   }
 
-  /** Like {@link #disk(SnapshotId)}, for a snapshot that is open. Closing the disk closes it. */
+  /** Returns an opened snapshot as a readable disk. Closing the disk closes the snapshot. */
   public StoredDisk disk(OpenedSnapshot opened) {
     SnapshotId snapshot = opened.manifest().snapshotId();
     return disk(opened, (segment, cause) -> readFailed(snapshot, segment, cause));
   }
 
   /**
-   * Like {@link #openCached}. If damage may have caused a failure, the snapshot is checked.
+   * Opens a snapshot through the caches. If a failure suggests damage, requests a verification.
    *
-   * @param digest the bytes that the snapshot must have, if the caller knows them
+   * @param digest the snapshot's expected disk digest, if the caller knows it
    */
   public OpenedSnapshot openToRead(SnapshotId snapshot, Optional<DiskDigest> digest)
       throws StoreException, KmsException {
@@ -229,7 +229,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /**
-   * Opens a segment's head and a block for another region.
+   * Verifies a segment's block table and one block, which another region has received damaged.
    *
    * @throws FailureException with {@code SOURCE_CORRUPT} if one of them is damaged
    */
@@ -359,7 +359,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
       manifests.keepClaims(manifest);
       return manifest;
     } catch (EnvelopeException e) {
-      // Only the data key tells a newer manifest from a damaged one.
+      // Verify the manifest with its data key, to tell a newer release's format from damage.
       try (OpenedSnapshot opened = openCached(snapshot)) {
         return opened.manifest();
       }

@@ -25,11 +25,11 @@ public final class ManifestCache {
 
   private final Cache<SnapshotId, Entry> entries = limited(Entry::manifest).build();
 
-  /** The limits of a cache with one manifest in each value. */
+  /** Returns a cache builder for values that each hold a manifest. It limits the total number of segments, and expires unused entries after a minute. */
   public static <V> Caffeine<SnapshotId, V> limited(Function<V, Manifest> manifest) {
     return Caffeine.newBuilder()
         .executor(Runnable::run)
-        // Without expiry, the popular manifest of a finished copy could keep a new one out.
+        // Expire unused entries, or Caffeine's frequency-based eviction could keep a finished copy's manifest instead of a new one.
         .expireAfterAccess(Duration.ofMinutes(1))
         .maximumWeight(MAX_SEGMENTS)
         .weigher((snapshot, value) -> 1 + manifest.apply(value).segments().size());

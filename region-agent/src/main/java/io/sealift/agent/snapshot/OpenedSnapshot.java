@@ -39,7 +39,7 @@ public record OpenedSnapshot(Manifest manifest, DiskHashes hashes, DataKey dataK
     }
   }
 
-  /** Refuses a snapshot with other bytes than the journal names, and closes it then. */
+  /** Returns this snapshot if it has the expected digest. Otherwise closes it and throws. */
   OpenedSnapshot require(DiskDigest digest) throws StoreException {
     if (!hashes.digest().equals(digest)) {
       close();

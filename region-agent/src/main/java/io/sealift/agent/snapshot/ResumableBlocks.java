@@ -29,7 +29,7 @@ final class ResumableBlocks implements LocalBlocks, AutoCloseable {
   private final PartialSegmentHead head;
   private final byte[] sealed;
 
-  /** Reads the head. Fails if the attempt has written nothing. The file stays the caller's. */
+  /** Reads the block table of an interrupted attempt's file, and fails if the attempt wrote nothing. The caller must close the file. */
   ResumableBlocks(FileChannel file, DataKey dataKey, SealContext content, BlockSet blocks)
       throws IOException {
     this.file = file;

@@ -22,10 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * attempts never use the same nonce under the same key. Used by one thread at a time.
  *
  * <p>Frames are stored in order and without gaps, but blocks arrive in any order, and the position
- * of a frame depends on the lengths of all frames before it. So a frame that comes early waits
- * where it would be without compression. It moves forward when those before it have arrived.
+ * of a frame depends on the lengths of all frames before it. So an out-of-order frame is first written at the offset that it would have without compression. It moves forward when those before it have arrived.
  *
- * <p>Each frame gets a {@linkplain PartialSegmentHead note}, so that {@link ResumableBlocks} can
+ * <p>Each frame gets a {@linkplain PartialSegmentHead recovery record}, so that {@link ResumableBlocks} can
  * read the file after an interruption.
  */
 public final class SealingWriter implements SegmentWriter, AutoCloseable {
@@ -77,7 +76,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     this.end = headLength;
   }
 
-  /** The blocks that this writer takes. */
+  /** Returns the numbers and hashes of the blocks that this writer expects. */
   public BlockHashes hashes() {
     return hashes;
   }
@@ -123,7 +122,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return received;
   }
 
-  /** Fills {@link #cipher}, and returns the length of the frame. */
+  /** Compresses the block if that is enabled and helps, encrypts it into the buffer {@link #cipher}, and returns the length of the frame. */
   private int seal(CheckedBlock block) {
     byte[] frame = block.plain();
     int length = block.length();
@@ -160,7 +159,7 @@ public final class SealingWriter implements SegmentWriter, AutoCloseable {
     return waitingPlace(headLength, index, cipher.length);
   }
 
-  /** The position of a frame that has come early. {@code index} counts the blocks with data. */
+  /** Returns the temporary file offset of a frame that has arrived out of order. {@code index} is the block's index among the segment's non-zero blocks. */
   static long waitingPlace(int headLength, int index, int blockBytes) {
     return headLength + (long) index * blockBytes;
   }

@@ -30,14 +30,14 @@ public final class StoredDisk implements Disk {
     Optional<StoredSegment> open(int segment) throws StoreException;
 
     /**
-     * Is called before each read.
+     * Checks that the disk's data key may still be used. Called before each read.
      *
      * @throws KmsException if the data key may no longer be used, for example with {@code
      *     KEY_DISABLED}
      */
     void confirmKey() throws KmsException;
 
-    /** Is called for each read that fails. */
+    /** Reports a failed read of a segment, so that the segment can be checked for damage. */
     void failed(int segment, StoreException cause);
 
     @Override

@@ -96,8 +96,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /**
-   * Gives the receiver the blocks of earlier attempts, and adds their traffic to the writer's
-   * count.
+   * Resumes a segment: passes the blocks that interrupted attempts have left to the receiver, and adds the bytes that those attempts downloaded to the writer's traffic counter.
    *
    * @throws FailureException if the work is stopped or the writer fails, for example with {@code
    *     NO_SPACE}; an unreadable file of an earlier attempt is no failure
@@ -112,7 +111,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
           ResumableBlocks kept = new ResumableBlocks(file, dataKey, content, blocks)) {
         writer.received().accumulateAndGet(ownBytes + kept.receivedBytes(), Math::max);
         twice = store.cache().borrowReserve(kept.frameBytes());
-        // If the disk cannot hold the blocks twice, drop them: they are transferred again.
+        // Reuse the earlier attempt's blocks only if the disk has room to copy them into the new file. Otherwise they are transferred again.
         if (twice.isPresent()) {
           receiver.take(kept);
           writer.flush();
@@ -128,7 +127,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /**
-   * Returns the head of a complete file, after it was proven authentic.
+   * Reads and authenticates the block table of a completely written segment file.
    *
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or was altered
    */

@@ -4,7 +4,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import java.util.Set;
 
-/** Tells a sweep which files belong to a committed snapshot. */
+/** Tells the store's garbage collection (the sweep) which files belong to a committed snapshot. */
 public interface ReferencedFiles {
   /**
    * Returns the files that the manifest names.

@@ -51,7 +51,7 @@ public interface SegmentStore {
   }
 
   /**
-   * Distinguishes a damaged file from an unavailable store.
+   * Throws if {@code problem} means that the whole store is unavailable. Returns normally if it concerns only one file.
    *
    * @throws StoreException if the problem is an outage, or an error of a disk that takes no writes
    *     either
@@ -59,7 +59,7 @@ public interface SegmentStore {
   void requireWorking(StoreException problem) throws StoreException;
 
   /**
-   * Is called every two seconds by one thread. Returns false if the agent has lost its store.
+   * Checks the store's health. One thread calls it every two seconds. Returns false if the agent has lost its store.
    *
    * @throws StoreException as {@link #isMounted} does
    */
@@ -78,7 +78,7 @@ public interface SegmentStore {
   }
 
   /**
-   * Looks for reads that hang, unless reads have timeouts. Call it once a second; it never waits.
+   * Detects reads that hang. A store with read timeouts need not implement this. Call it once a second; it never waits.
    * While such a read lasts, reads of the snapshot's manifest or segments fail at once: with {@code
    * SOURCE_CORRUPT} if the store works, and otherwise, if there are several, with {@code STALLED}.
    *
@@ -89,14 +89,14 @@ public interface SegmentStore {
   default void watch(Duration limit, ObjIntConsumer<SnapshotId> suspect) {}
 
   /**
-   * Tries a write, unless writes have timeouts. Hangs if the store does.
+   * Tests the store with a write, which blocks if the disk hangs. A store with write timeouts need not implement this.
    *
    * @throws StoreException with {@code STALLED} if the write fails for another reason than a full
    *     disk
    */
   default void requireWrites() throws StoreException {}
 
-  /** Returns a sweep that one thread may run as often as it likes. It logs its errors. */
+  /** Returns the store's garbage collection, which deletes unreferenced segment files. One thread may run it repeatedly. Errors are logged, not thrown. */
   Runnable sweeper(SweepRules rules);
 
   /**
@@ -156,8 +156,7 @@ public interface SegmentStore {
   }
 
   /**
-   * Opens a segment file for one of the parts that another region pulls. The bytes may come from a
-   * buffer, so they prove nothing about the store.
+   * Opens a segment file to serve one of several byte ranges that another region fetches. The bytes may come from a local cache, so do not use this to check the store for damage.
    *
    * @param fileBytes the expected length of the whole file
    * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or cannot be read
@@ -217,7 +216,7 @@ public interface SegmentStore {
   }
 
   /**
-   * Deletes all other segment files of a committed snapshot, and what killed attempts left.
+   * Deletes all segment files of a committed snapshot except {@code files}, including the partial files of killed attempts.
    *
    * @throws StoreException if a file cannot be deleted: with {@code STORE_UNAVAILABLE} for a
    *     bucket, and usually {@code STORE_FAILED} for a directory

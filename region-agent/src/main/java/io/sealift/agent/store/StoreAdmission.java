@@ -22,7 +22,7 @@ public final class StoreAdmission {
 
   /** The state of this agent's store, as known from the directives topic. */
   public enum Verdict {
-    /** Not known yet: the agent must offer its store. */
+    /** No store is recorded for the region yet, so the agent must ask the coordinators to accept its store. */
     UNKNOWN,
     /** The store belongs to the region. */
     ACCEPTED,
@@ -74,7 +74,7 @@ public final class StoreAdmission {
     return verdict();
   }
 
-  /** The store, with the cluster that accepted it. */
+  /** Returns the id of this agent's store, with the id of the cluster that has accepted it. */
   public synchronized StoreIdentity identity() {
     Optional<ClusterId> cluster =
         Optional.ofNullable(accepted.get(region)).map(StoreAccepted::clusterId);

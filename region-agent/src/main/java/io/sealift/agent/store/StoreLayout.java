@@ -42,12 +42,12 @@ public final class StoreLayout {
     return prefixOf(file.segment()) + file.attempt() + ".seg";
   }
 
-  /** Empty unless this is the name of a snapshot's folder. */
+  /** Parses the name of a snapshot's folder. Returns empty for any other name. */
   public static Optional<SnapshotId> snapshot(String name) {
     return SNAPSHOT.matcher(name).matches() ? Optional.of(new SnapshotId(name)) : Optional.empty();
   }
 
-  /** Empty unless this is the name of a complete segment file. */
+  /** Parses the name of a complete segment file. Returns empty for any other name. */
   public static Optional<SegmentFileName> segment(String name) {
     Matcher matcher = SEGMENT.matcher(name);
     return matcher.matches() && matcher.group(3) == null
@@ -62,7 +62,7 @@ public final class StoreLayout {
     return SEGMENT.matcher(name).matches();
   }
 
-  /** Whether this is a segment file, and none of the named ones. */
+  /** Whether this is the name of a segment file that is not in {@code named}, the files that the manifest references. */
   public static boolean isStray(String name, Set<SegmentFileName> named) {
     return isOfAttempt(name) && segment(name).filter(named::contains).isEmpty();
   }

@@ -21,15 +21,14 @@ public interface StoreLocation extends AutoCloseable {
   void check(AgentId agentId) throws StoreException;
 
   /**
-   * Is asked after {@link #check} has failed. Returns true if a store is here that only refuses
-   * writes. It can then be opened, because it has passed the check when it was created.
+   * Returns whether the store can be opened for reading although {@link #check} has failed. That is so if the store exists and only refuses writes.
    *
    * @throws StoreException if the store cannot be read either
    */
   boolean fallBackToReading() throws StoreException;
 
   /**
-   * Returns the store that is here now. Empty if there is none. Creates nothing.
+   * Returns the identity of the store at this location. Empty if there is none. Creates nothing.
    *
    * @throws StoreException with {@code STORE_FAILED} if {@code store.json} is damaged or has an
    *     unsupported format
@@ -82,7 +81,7 @@ public interface StoreLocation extends AutoCloseable {
   List<String> manifests() throws StoreException;
 
   /**
-   * Writes the marker's file durably, unless another agent was faster.
+   * Creates the store's identity file {@code store.json} durably, unless another agent has already created it.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage
@@ -90,7 +89,7 @@ public interface StoreLocation extends AutoCloseable {
   void createMarker(byte[] content) throws StoreException;
 
   /**
-   * Replaces the marker's file in one step. Several agents may do this at once.
+   * Atomically replaces the store's identity file {@code store.json}. Several agents may do this at once.
    *
    * @throws StoreException with {@code NO_SPACE} if the store is full, or {@code STORE_UNAVAILABLE}
    *     if it is read-only or has an outage

@@ -96,7 +96,7 @@ public final class StoreMarker {
 
   /**
    * Refuses a store of another format, and writes nothing. If the marker was deleted, a manifest
-   * tells the format. Otherwise a new marker would turn the old snapshots into damaged ones.
+   * tells the format. Without that check, a new marker would claim the current format, and the old snapshots would look damaged.
    *
    * @throws StoreException with {@code STORE_FAILED} if this release cannot use the store's format
    */
@@ -129,7 +129,7 @@ public final class StoreMarker {
     }
     try {
       JsonNode format = StrictJson.mapper().readTree(file.get()).path("format");
-      // A marker without a number is damaged, unless it names a newer release.
+      // If store.json has no format number, only check here whether it requires a newer release. Parsing then reports it as damaged.
       DataFormat.require(
           "the store " + location,
           format.isInt() ? format.intValue() : DataFormat.CURRENT,

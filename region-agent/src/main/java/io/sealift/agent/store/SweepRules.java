@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a sweep deletes and reports. In a committed snapshot, it deletes old files that the manifest
+ * Defines what the store's garbage collection (a sweep) deletes and reports. In a committed snapshot, it deletes old files that the manifest
  * does not name. It only reports snapshots without a manifest, because only the engine knows
  * whether they are still needed.
  *
@@ -31,7 +31,7 @@ public record SweepRules(
   }
 
   /**
-   * Deletes the files if the snapshot's data key verifies its manifest. A damaged manifest may name
+   * Deletes files that the manifest does not reference, but only if the snapshot's data key verifies its manifest. A damaged manifest may name
    * the wrong files.
    *
    * @throws StoreException if a deletion fails; the remaining files then stay

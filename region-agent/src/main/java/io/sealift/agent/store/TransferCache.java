@@ -36,10 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class TransferCache {
   private static final Logger LOGGER = LoggerFactory.getLogger(TransferCache.class);
 
-  /** Patches take at most a tenth of the disk, and never more than stays free beside them. */
+  /** Cached patches may use at most the disk's size divided by this number. */
   private static final int DISK_PARTS = 10;
 
-  /** A writer that is about to reach the reserve gets this much room: two usual segments. */
+  /** The free space above the disk's reserve that a segment writer tries to keep by evicting patches: two segments of the usual size. */
   private static final long WRITER_BYTES = 128L << 20;
 
   /**
@@ -63,7 +63,7 @@ public final class TransferCache {
       return String.valueOf(path.getFileName());
     }
 
-    /** The snapshots of this region that the file needs. */
+    /** Returns the snapshot ids in the file's name. The file is useless once one of these snapshots is deleted. */
     Stream<SnapshotId> snapshots() {
       return Arrays.stream(name().split("\\."))
           .flatMap(word -> StoreLayout.snapshot(word).stream());
@@ -73,7 +73,7 @@ public final class TransferCache {
   private final Path directory;
   private final DiskReserve disk;
 
-  /** The bytes of kept files that attempts are taking over. They exist twice for a moment. */
+  /** The bytes that attempts are now copying out of interrupted attempts' files. They occupy the disk twice until the old files are deleted. */
   private final AtomicLong doubled = new AtomicLong();
 
   /** Does not create the cache's directory yet, because a store may be read-only. */
@@ -90,7 +90,7 @@ public final class TransferCache {
 
   /** Returns the name for the file of a new attempt. It stays until the segment is reported. */
   public Path newPart(SnapshotId snapshot, SegmentFileName file) throws IOException {
-    // Each attempt during an outage leaves an empty file, which must not displace one with blocks.
+    // Evict empty partial files first. Each attempt during an outage leaves one, and they must not push out files that hold blocks.
     List<Entry> parts =
         entries(PART).stream().sorted(Comparator.comparing(part -> part.bytes() > 0)).toList();
     parts
@@ -137,7 +137,7 @@ public final class TransferCache {
     return directory().resolve(DRAFT + patch.getFileName() + "." + UUID.randomUUID());
   }
 
-  /** Whether these bytes fit into the limit without a deletion. */
+  /** Whether this many more bytes of patches fit into the cache without an eviction. */
   public boolean hasRoom(long bytes) {
     List<Entry> all = patches();
     return sum(all) + bytes <= limit(all);
@@ -167,8 +167,7 @@ public final class TransferCache {
   }
 
   /**
-   * Like {@link #evictFor(long)}, for a writer of unknown length. Fails if only the reserve is
-   * left.
+   * Evicts cached files if the disk is nearly full, so that a segment writer can continue. Throws if only the disk's reserved space is left.
    */
   public void requireRoom() throws IOException {
     if (freeBytes() < WRITER_BYTES) {
@@ -182,8 +181,7 @@ public final class TransferCache {
   }
 
   /**
-   * Lets writers use the reserve while an attempt takes over a kept file, because a copy that fits
-   * must not fail by an interruption. Returns the action that ends this allowance. Empty if even
+   * Lets writers use this much of the disk's reserved space while an attempt copies blocks out of an interrupted attempt's file. Otherwise an image that just fits would fail when it is resumed. Returns the action that ends this allowance. Empty if even
    * the reserve is too small.
    */
   public Optional<Runnable> borrowReserve(long bytes) throws IOException {
@@ -194,7 +192,7 @@ public final class TransferCache {
     return Optional.of(() -> doubled.addAndGet(-bytes));
   }
 
-  /** Returns the name in the store of the attempt that has left this file. */
+  /** Maps a partial segment file in the cache to the name that the same attempt's file has in the store. */
   public static SegmentFileName attemptOf(Path part, int segment) {
     String name = String.valueOf(part.getFileName());
     return new SegmentFileName(segment, new AttemptId(name.substring(name.lastIndexOf('.') + 1)));
@@ -210,7 +208,7 @@ public final class TransferCache {
   /** Deletes the files of snapshots that other agents have deleted, and those above the limit. */
   public void sweep(SegmentStore store, Instant now) {
     try {
-      // Listed first, so that the file of a new snapshot is not taken for that of a deleted one.
+      // List the cache before the snapshots, or a new snapshot's file could be mistaken for a leftover of a deleted snapshot.
       List<Entry> all = entries("");
       if (!all.isEmpty()) {
         sweep(all, Set.copyOf(store.snapshots()), now);

@@ -73,8 +73,7 @@ public record AttemptRunner(
         : StopPolicy.NEVER;
   }
 
-  // Last line of defence: a defect in one attempt is reported like any failure, and the slot
-  // continues.
+  // Catches everything, so that a bug in one attempt is reported as a failure of that attempt, and the worker thread survives.
   @SuppressWarnings("checkstyle:IllegalCatch")
   private AttemptReport attempt(AttemptContext context, TaskMessage task)
       throws ReportFailedException {

@@ -61,7 +61,7 @@ public record CopySegment(
   /** The snapshot to read, with hashes that match the digest. */
   private record Source(SourceSnapshot snapshot, DataKey dataKey, DiskHashes hashes) {}
 
-  /** One attempt, where it reads, and where it writes. */
+  /** The state of one attempt to copy a segment: its task, source snapshot, target snapshot and output file. */
   private record CopyAttempt(
       AttemptContext context,
       TaskMessage.CopySegment task,
@@ -127,7 +127,7 @@ public record CopySegment(
           inTurn(new CopyAttempt(context, task, source, target, file, timer), pull);
       context.check();
       file.complete();
-      // If the report is lost, the next attempt finds all blocks in the transfer cache.
+      // Delete the cached partial files only after the result is reported. If the report is lost, the next attempt reuses their blocks.
       context.afterReport(
           () ->
               unfinished.store().cache().deleteParts(task.snapshot().snapshotId(), task.segment()));
@@ -144,8 +144,7 @@ public record CopySegment(
     }
   }
 
-  // An attempt needs a copy slot to move bytes and to borrow buffers. It syncs the file after that,
-  // so another attempt can use the processor meanwhile.
+  // Receives the segment while holding a copy slot. The caller syncs the file after the slot is released, so another attempt can use the processor meanwhile.
   private SegmentReceipt inTurn(CopyAttempt work, SegmentPull pull) throws FailureException {
     TaskMessage.CopySegment task = work.task();
     SnapshotGeometry geometry = task.snapshot().geometry();
@@ -181,7 +180,7 @@ public record CopySegment(
         && !work.target().wasInterrupted(work.task().segment(), context.attempt())) {
       pull.expectAllBlocks();
     }
-    // If the segment has not changed, its hashes are known here. A repair then asks the source only
+    // If the segment has not changed, take its block hashes from the local older version. A repair then asks the source only
     // for damaged blocks, so it also works if the source is damaged elsewhere.
     Optional<BlockHashes> known =
         older.hashes(work.task().segment()).filter(source.hashes()::contains);

@@ -58,7 +58,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
       try {
         pages.add(read(context, snapshot, keys));
       } catch (StoreException e) {
-        // A store that hangs or is not mounted says nothing about its snapshots.
+        // If the whole store hangs or is unmounted, fail the attempt instead of reporting this snapshot as damaged.
         if (e.code() == FailureCode.STALLED || !store.isMounted()) {
           throw e;
         }
@@ -111,7 +111,7 @@ public record ReadManifests(SegmentStore store, KeyCatalog catalog, CommittedSna
     }
   }
 
-  // The description of a region's own key is its name.
+  // Refers to a customer key by its id, and to a region's built-in key by its alias, which is stored as its description.
   private static KeyReference referenceTo(KeyDescription key) {
     return key.owner().isPresent()
         ? KeyReference.of(key.keyId())

@@ -142,7 +142,7 @@ public final class VerifySnapshots {
   }
 
   private void problem(SnapshotId id, StoreException cause, String place) throws StoreException {
-    // The whole store may hang, which says nothing about the snapshot.
+    // Fail the attempt instead of recording damage, because the whole store may be hanging.
     if (cause.code() == FailureCode.STALLED) {
       throw cause;
     }

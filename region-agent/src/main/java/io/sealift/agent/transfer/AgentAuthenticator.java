@@ -21,8 +21,7 @@ import java.util.regex.Pattern;
  */
 public record AgentAuthenticator(
     AgentRegistry agents, TicketVerifier tickets, InstantSource clock) {
-  // A signature is valid for a minute. The rest is tolerance for agents that receive the
-  // coordinators' time late.
+  // How far in the future a signature's expiry may be. Signatures last a minute; the rest allows for agents that learn the coordinators' time late.
   private static final long MAX_VALID_SECONDS = 300;
   private static final Pattern FORM =
       Pattern.compile("(" + IdFormat.NAME + ")\\.(\\d{1,12})\\.([A-Za-z0-9_-]{1,128})");

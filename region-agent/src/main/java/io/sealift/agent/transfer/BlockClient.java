@@ -43,7 +43,7 @@ public final class BlockClient implements AutoCloseable {
    *     that a high-latency link does not idle between them
    */
   public record RangeRequest(String path, List<ByteRange> ranges, String ticket) {
-    /** This number of requests fits into a socket's buffer before the first answer is read. */
+    /** The maximum number of pipelined range requests. They all fit into the socket's buffer, so they can be sent before the first response is read. */
     public static final int MAX_RANGES = 8;
 
     public RangeRequest {
@@ -81,7 +81,7 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /**
-   * Requests parts of a file. Returns when the head of the first answer was read.
+   * Requests parts of a file. Returns when the headers of the first response have been read.
    *
    * @throws PatchPendingException if the requested patch does not exist yet
    * @throws FailureException with {@code SOURCE_UNREACHABLE} without a usable response, or the code
@@ -130,7 +130,7 @@ public final class BlockClient implements AutoCloseable {
   }
 
   /**
-   * Finds the address at which the agent shows its certificate. Sends no request.
+   * Returns a dialer for the agent's block port, at the first of its addresses where the control port presents the agent's TLS certificate. Sends no request.
    *
    * @param timeout for each answer in the handshake
    * @throws IOException if no address completes a TLS handshake with the agent's certificate
@@ -149,7 +149,7 @@ public final class BlockClient implements AutoCloseable {
     }
   }
 
-  /** Reads the head of the first answer. */
+  /** Reads the headers of the first HTTP response on a connection, and returns a reader for the body. */
   @FunctionalInterface
   private interface ResponseReader {
     SegmentBody on(BlockConnection connection) throws FailureException;

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an agent can pull from another one's block port.
+ * The URL path of a resource at an agent's block port: a segment file, a patch, or the check of a block.
  *
- * @param block only for a check
+ * @param block the block to check; used only with {@link Kind#CHECKS}
  */
 public record BlockPath(Kind kind, SnapshotId snapshot, int segment, int block) {
   private static final Pattern FORM =
@@ -36,7 +36,7 @@ public record BlockPath(Kind kind, SnapshotId snapshot, int segment, int block) 
     }
   }
 
-  /** Returns the path of a file. */
+  /** Returns the URL path of a segment's file or patch. */
   public static String of(Kind kind, SnapshotId snapshot, int segment) {
     return "/v1/%s/%s/%d".formatted(kind.word(), snapshot, segment);
   }

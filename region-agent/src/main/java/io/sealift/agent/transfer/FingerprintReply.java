@@ -19,14 +19,14 @@ import java.util.Arrays;
  * @param questionHash the hash of the answered question, or of an empty array if the site only asks
  *     for the question
  */
-@SuppressWarnings("ArrayRecordComponent") // Used once and never compared.
+@SuppressWarnings("ArrayRecordComponent") // equals() is never called.
 public record FingerprintReply(byte[] secret, byte[] questionHash, byte[] answer) {
   /** The path prefix for replies, which is followed by the snapshot's id. */
   public static final String PATH = "/v1/surveys/";
 
   private static final int HASH_BYTES = 32;
 
-  /** The longest answer. With it, a reply is the longest body that the control port takes. */
+  /** The maximum size of the fingerprint data in one reply, so that the reply fits the control port's limit for request bodies. */
   public static final int MAX_ANSWER_BYTES = (96 << 10) - 2 * HASH_BYTES;
 
   public static FingerprintReply to(byte[] question, byte[] answer, byte[] secret) {

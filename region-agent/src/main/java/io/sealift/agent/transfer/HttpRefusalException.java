@@ -5,7 +5,7 @@ public final class HttpRefusalException extends Exception {
 
   private final int status;
 
-  /** Takes a message that the client may read. */
+  /** Creates the exception. The message is sent to the client, so it must contain no secrets. */
   public HttpRefusalException(int status, String message) {
     super(message);
     this.status = status;

@@ -8,7 +8,7 @@ public record SignedCall(String method, String path, String ticket) {
   /** Header with the signature: {@code <agentId>.<expiry, epoch seconds>.<signature>}. */
   public static final String HEADER = "Sealift-Agent";
 
-  /** Header of a refusal, with the source's signature over {@link #refusal}. */
+  /** The HTTP header of an error response that holds the source's signature over {@link #refusal}. */
   public static final String REFUSAL_HEADER = "Sealift-Refusal";
 
   static final int MAX_REASON_CHARS = 256;
@@ -43,7 +43,7 @@ public record SignedCall(String method, String path, String ticket) {
         .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Makes a text the reason of a refusal: one short line of printable ASCII. */
+  /** Sanitizes a text for use in an error response, as one short line of printable ASCII. */
   static String reason(String text) {
     String line = text.strip().replaceAll("[^\\x20-\\x7e]", "?");
     return line.substring(0, Math.min(line.length(), MAX_REASON_CHARS)).strip();

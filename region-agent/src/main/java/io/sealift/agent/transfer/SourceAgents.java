@@ -33,7 +33,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   private static final Logger LOGGER = LoggerFactory.getLogger(SourceAgents.class);
   private static final int MAX_ROUNDS = 4;
 
-  /** No new round starts after this time, so that the slot is free for tasks that can succeed. */
+  /** How long a call is retried across a region's agents. The time is short, so that the slot is free for tasks that can succeed. */
   public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration LIVE = Duration.ofSeconds(AgentMessage.ADDRESS_SILENCE_SECONDS);
@@ -63,7 +63,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
   }
 
   /**
-   * Like {@link #callAny(RegionId, StopSignal, Call)}, but sticky: calls with the same {@code
+   * Calls the region's agents in turn until one succeeds, and returns its result. Calls with the same {@code
    * order}, a random number, ask the same agent first.
    *
    * @throws FailureException the call's last failure, or {@code SOURCE_UNREACHABLE} if the region
@@ -154,7 +154,7 @@ public record SourceAgents(AgentRegistry agents, InstantSource clock) {
 
   /** Whether another agent or another attempt may succeed after this failure. */
   public static boolean retryMayHelp(FailureCode code) {
-    // An agent refuses a ticket if it has not yet received the signer's key or the registration of
+    // TICKET_REFUSED can be temporary: an agent refuses a ticket if it has not yet received the signer's key or the registration of
     // the pulling agent.
     return code == FailureCode.SOURCE_UNREACHABLE
         || code == FailureCode.STORE_UNAVAILABLE

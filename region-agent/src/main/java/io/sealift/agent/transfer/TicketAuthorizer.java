@@ -46,7 +46,7 @@ public record TicketAuthorizer(
   }
 
   /**
-   * Reads a JSON body. A ticket for a body allows only the one with this hash.
+   * Parses a JSON request body, after checking that it has the SHA-256 hash that the request's ticket names.
    *
    * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link
    *     NewerReleaseException#HTTP_STATUS} if the body needs a newer release
@@ -84,7 +84,7 @@ public record TicketAuthorizer(
   }
 
   /**
-   * Like {@link #untilWithdrawn}, but the signal also ends the work when the ticket expires.
+   * Returns a signal that ends a transfer when its ticket expires or is withdrawn.
    *
    * @throws HttpRefusalException with status 401 if the request has no ticket
    */

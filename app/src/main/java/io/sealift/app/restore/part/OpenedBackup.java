@@ -76,7 +76,7 @@ public record OpenedBackup(Path file, SealedBackup sealed, RecoveryKey key, Back
     }
     SealedBackup ring =
         SealedBackup.read(part + " in " + file, part(part).bytes(SavedKeyRings.CURRENT));
-    // The head office has checked the ring's signer, and has signed this whole file.
+    // Trust the key ring's signer: the head office checked it before signing the enclosing backup.
     return Optional.of(
         PeerJson.read(
             ring.content(recovery().keys().keyFor(ring, key), ring.signer()),

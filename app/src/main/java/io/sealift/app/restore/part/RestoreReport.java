@@ -27,7 +27,7 @@ public final class RestoreReport {
 
   private record Failure(String part, String text) {}
 
-  /** Work on one part. */
+  /** The action that restores one part of a backup, such as the journal or a key ring. */
   @FunctionalInterface
   public interface RestoreStep {
     void run() throws IOException, InterruptedException, CommandFailure;

@@ -1,6 +1,5 @@
 /**
- * An opened backup, and the interface of the parts that are restored from it. Keeps out the roles,
- * and the content of their files.
+ * An opened backup, and the interface of the parts that are restored from it. The code that restores a particular role's files is in other packages.
  */
 @NullMarked
 package io.sealift.app.restore.part;

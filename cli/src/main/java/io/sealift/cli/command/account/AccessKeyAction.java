@@ -30,7 +30,7 @@ public abstract class AccessKeyAction extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-  /** {@code account key-enable}. */
+  /** {@code account key-enable}: enables a disabled access key. */
   @Command(description = "Enable an access key.")
   public static final class Enable extends AccessKeyAction {
     @Override
@@ -41,7 +41,7 @@ public abstract class AccessKeyAction extends ClientCommand {
     }
   }
 
-  /** {@code account key-delete}. */
+  /** {@code account key-delete}: deletes an access key. */
   @Command(description = "Delete an access key.")
   public static final class Delete extends AccessKeyAction {
     @Override
@@ -53,7 +53,7 @@ public abstract class AccessKeyAction extends ClientCommand {
     }
   }
 
-  /** {@code account key-disable}. */
+  /** {@code account key-disable}: disables an access key, and lists the versions imported with it. */
   @Command(
       description =
           "Disable an access key, for example a stolen one, and list the versions that it has"
@@ -79,8 +79,7 @@ public abstract class AccessKeyAction extends ClientCommand {
                 .formatted(
                     each.version(), QuantityFormat.age(each.importedAt(), Instant.now()), repeats));
       }
-      // Skip re-imports of an existing build, because withdrawing one would also withdraw the
-      // genuine original.
+      // Do not suggest withdrawing a version that has the same content as an older version, because that would also withdraw the genuine older version.
       Object[] builds =
           imported.stream()
               .filter(each -> each.repeats().isEmpty())

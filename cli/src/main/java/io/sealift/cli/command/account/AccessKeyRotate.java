@@ -43,12 +43,12 @@ public final class AccessKeyRotate extends AccessKeyAction {
       client.call(disabling, new DisableRequest(Optional.of(made.accessKeyId())));
       behind = sitesBehind(successor.regions().orElse(List.of()));
     } finally {
-      // The secret is shown only once, so no failure may hide it.
+      // Print the new key even if disabling the old key fails, because its secret cannot be fetched again.
       printout.result(made, login, behind);
     }
   }
 
-  /** The request for a key with the same scope and description. */
+  /** Builds the request for a new access key with the old key's scope and description. */
   private AccessKeyRequest successor(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     AccessKeyJson old = listed(client);
@@ -75,7 +75,7 @@ public final class AccessKeyRotate extends AccessKeyAction {
         producer.request());
   }
 
-  /** Refuses a scope with unknown parts, because the new key would get more rights without them. */
+  /** Returns the permission in the old key's scope. Refuses a scope with fields from a newer Sealift release, because dropping them would give the new key more rights. */
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
     for (KeyPermission known : KeyPermission.values()) {
       AccessScopeJson same =

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** {@code --expires} of a new access key. */
+/** The option {@code --expires}, which sets the lifetime of a new access key. */
 final class ExpiryOption {
   @Option(
       names = "--expires",

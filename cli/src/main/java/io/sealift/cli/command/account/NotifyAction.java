@@ -10,7 +10,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code notify test} and {@code notify remove}. */
+/** {@code notify test} and {@code notify remove}: send a test message to a webhook, or remove the webhook. */
 @Command
 public final class NotifyAction extends ClientCommand {
   private final ApiRoute<Empty, Empty> route;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code notify add}. */
+/** {@code notify add}: registers a webhook for messages about problems and releases. */
 @Command(description = "Send messages about problems and releases to a URL, as for Slack.")
 public final class NotifyAdd extends ClientCommand {
   @Parameters(paramLabel = "URL", description = "It is stored encrypted, and never shown again.")

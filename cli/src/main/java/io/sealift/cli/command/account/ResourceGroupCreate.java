@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code resource-group create}. */
+/** {@code resource-group create}: creates a resource group, and prints its id. */
 @Command(name = "create", description = "Create a resource group.")
 public final class ResourceGroupCreate extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The group's name.")

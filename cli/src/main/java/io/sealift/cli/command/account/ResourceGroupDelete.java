@@ -9,7 +9,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code resource-group delete}. */
+/** {@code resource-group delete}: deletes an empty resource group. */
 @Command(name = "delete", aliases = "rm", description = "Delete an empty resource group.")
 public final class ResourceGroupDelete extends ClientCommand {
   @Parameters(paramLabel = "GROUP", description = "The group's id.")

@@ -26,7 +26,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code backup check}: shows that a recovery key would work, before anybody needs it. */
+/** {@code backup check}: verifies that the user's recovery key decrypts the last backup of each machine. */
 @Command(
     name = "check",
     description = {
@@ -50,7 +50,7 @@ public final class BackupCheck extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RecoveryKey key = recoveryKey.require(input());
-    // Users run this right after the set-up, when the first backups are still on their way.
+    // Wait for machines that have no backup yet, because users run this command right after the setup.
     BackupApi.BackupsJson status =
         BackupWaiter.settled(
             client,
@@ -86,7 +86,7 @@ public final class BackupCheck extends ClientCommand {
           last.orElseThrow(() -> new IOException(machine.reason().orElse("there is no backup"))),
           OutputStream.nullOutputStream());
     } catch (IOException e) {
-      // An outage says nothing about the backup.
+      // If the coordinator is unavailable, fail the command instead of reporting the backup as broken.
       if (e instanceof NoCoordinatorException
           || (e instanceof RestFailure answer && !answer.isFinalRefusal())) {
         throw e;

@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 
-/** {@code list}: all objects of one kind, as a table or as the API answers. */
+/** {@code list}: prints all objects of one kind, as a table or as the API's JSON. */
 @Command(name = "list", aliases = "ls")
 public final class ListCommand extends ClientCommand {
   private static final String REGION = "region";
   private static final String STATE = "state";
   private static final String LIMIT = "limit";
 
-  /** The records in a page of the archive. */
+  /** The number of archived jobs that the API returns per page. */
   private static final int ARCHIVE_PAGE = 100;
 
   private final ListDefinition<?, ?> listing;
@@ -50,8 +50,7 @@ public final class ListCommand extends ClientCommand {
 
   private <A, T> void print(ListDefinition<A, T> shown, ApiClient client, ListFilter selected)
       throws IOException, InterruptedException, CommandFailure {
-    // The first column of these lists is the account. The archive can be read for only one account
-    // at a time.
+    // Administrators see the jobs and operations of all accounts, with the account in the first column. Archived jobs are an exception: they can be listed for only one account.
     boolean hasAccounts = List.of(JobApi.LIST_JOBS, JobApi.LIST_OPERATIONS).contains(shown.route());
     boolean isArchive = "ARCHIVED".equals(selected.parameters().get(STATE));
     Optional<AccountId> overseer =
@@ -67,7 +66,7 @@ public final class ListCommand extends ClientCommand {
     }
     List<T> rows = shown.rows().apply(answer);
     if (rows.isEmpty() && query.containsKey(REGION)) {
-      // An empty list would hide a mistyped region.
+      // Check that the region exists, so that a typo gives an error instead of an empty list.
       RegionResolver.requireKnown(client, query.get(REGION));
     }
     boolean hasOthers =
@@ -95,7 +94,7 @@ public final class ListCommand extends ClientCommand {
     int wanted =
         limit == null ? first.total() : Math.min(first.total(), Integer.parseInt(limit.strip()));
     List<JobJson> jobs = new ArrayList<>(first.jobs());
-    // Offsets count records, also unreadable ones. Newly archived jobs move all others back.
+    // Advance by whole pages, because the offset also counts unreadable records. Jobs that are archived meanwhile shift the list, so add their number to the offset.
     int passed = ARCHIVE_PAGE;
     int newer = 0;
     while (passed < wanted) {

@@ -253,7 +253,7 @@ public record ListDefinition<A, T>(
     return targets.size() > MOST_TARGETS ? targets.size() + " regions" : String.join(", ", targets);
   }
 
-  /** The target's progress where the job's state does not say it. */
+  /** Formats a target's percentage or state for the job list. Empty if the job's state column already implies it. */
   private static String progress(JobJson job, TargetJson target) {
     if (target.state().is(TargetStateName.CREATING)) {
       return " " + target.progress() + "%" + JobWatcher.waitsFor(target);

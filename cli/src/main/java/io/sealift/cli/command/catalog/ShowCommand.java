@@ -17,7 +17,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code show}: all about one image, snapshot or key. */
+/** {@code show}: prints the details of one image, snapshot or key. */
 @Command(name = "show")
 public final class ShowCommand extends ClientCommand {
   private final ObjectFinder.Kind kind;
@@ -49,8 +49,7 @@ public final class ShowCommand extends ClientCommand {
   }
 
   /**
-   * Looks the object up as the caller first, and only then as its named owner. So an administrator
-   * sees a shared image as any recipient does.
+   * Looks up the object in the caller's account. Only if an administrator's {@code OWNER/NAME} is not found there, retries as the account OWNER. So an administrator sees a shared image like any other user with whom it is shared.
    */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {

@@ -10,7 +10,7 @@ import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code snapshot delete}. */
+/** {@code snapshot delete}: deletes the snapshot with a given name or id. */
 @Command(name = "delete", aliases = "rm", description = "Delete a snapshot.")
 public final class SnapshotDelete extends ClientCommand {
 

@@ -81,7 +81,7 @@ public final class CopyCommand extends JobWatchingCommand {
         started.targets().stream().findFirst().flatMap(AcceptedTarget::version);
     Optional<String> ofCopy = Optional.empty();
     if (version.isPresent() && !name.equals(original.name())) {
-      // The copy may have joined a version of that name that is withdrawn.
+      // A copy under another name may equal an existing version of that name. Warn if that version is withdrawn.
       ofCopy =
           new ObjectFinder(client)
               .find(kind, name + ":" + version.get(), Optional.empty())

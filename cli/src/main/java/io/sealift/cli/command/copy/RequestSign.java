@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         "Sign a copy request or a cancel for Kafka: prints 'headers TAB value' for"
             + " kafka-console-producer's parse.headers=true.")
 public final class RequestSign extends Subcommand {
-  /** The fields of {@code --json}. */
+  /** The result that the command prints with {@code --json}. */
   private record Result(String topic, String key, Map<String, String> headers, String value) {}
 
   private static final int MAX_BYTES = 1 << 20;
@@ -128,7 +128,7 @@ public final class RequestSign extends Subcommand {
     }
   }
 
-  // The console producer takes a line for a record.
+  // Reformats the JSON as one line, because kafka-console-producer sends each line as a record.
   private static byte[] oneLine(byte[] json) throws IOException {
     return StrictJson.mapper().writeValueAsBytes(StrictJson.mapper().readTree(json));
   }

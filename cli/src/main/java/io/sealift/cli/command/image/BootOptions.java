@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of an import that describe the machine which starts from the image. */
+/** The options that set an image's boot mode, architecture and platform. */
 final class BootOptions {
 
   @Option(
@@ -61,7 +61,7 @@ final class BootOptions {
     return request.platform(Optional.ofNullable(platform));
   }
 
-  /** Returns a build with the given options in place of its own facts. */
+  /** Returns a copy of {@code build} in which the user's options override the boot mode, architecture and platform. */
   Build over(Build build) throws CommandFailure {
     ImportRequestBuilder typed = addTo(ImportRequestBuilder.builder());
     return new Build(

@@ -34,7 +34,8 @@ public final class DigestCommand extends TerminalCommand {
 
   private record Result(ImageDigest digest, List<ImportRequest.Disk> disks) {}
 
-  /** The geometry divides a disk of a given size into blocks and segments. */
+  /** Creates the command.
+ * @param geometry returns the block and segment sizes for a disk size in bytes */
   public DigestCommand(LongFunction<SnapshotGeometry> geometry) {
     this.files = new ImportFileOptions(geometry);
   }

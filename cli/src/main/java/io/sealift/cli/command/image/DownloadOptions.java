@@ -49,7 +49,7 @@ final class DownloadOptions {
     DownloadDirectory open() throws CommandFailure;
   }
 
-  /** Finds the checksum that the file must have. It reads a list of checksums, but not the file. */
+  /** Determines the disk file's expected checksum, and prepares its download if it is a URL. May fetch a checksum list such as SHA256SUMS, but does not read the disk file yet. */
   ImportInput resolve(
       DiskInput file,
       Map<String, String> environment,

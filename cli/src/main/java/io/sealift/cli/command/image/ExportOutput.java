@@ -98,7 +98,7 @@ final class ExportOutput {
     return n == 0 ? path : path.resolveSibling(ImageNames.diskName(stem, n) + extension());
   }
 
-  /** Returns the kind of the output, or refuses it. Changes nothing. */
+  /** Validates {@code --output} without writing anything, and returns whether it is a file, a block device or standard output. */
   Kind check() throws IOException, CommandFailure {
     ImageFormat chosen = format();
     if (path.toString().equals("-")) {

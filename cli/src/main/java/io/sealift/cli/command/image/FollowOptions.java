@@ -104,8 +104,7 @@ final class FollowOptions {
   private @Nullable String trust;
 
   /**
-   * Returns a timer's entry with the typed options laid over it. So a repeated command loses no
-   * option.
+   * Merges the command line's options into the settings that an earlier {@code image follow} has saved. Options that are not given keep their saved values.
    */
   FollowEntry over(FollowEntry saved) throws IOException, CommandFailure {
     requireValid(saved.kind());
@@ -136,7 +135,7 @@ final class FollowOptions {
     return region != null;
   }
 
-  /** Sets the region as if {@code --region} were given, so the entry and its timer keep it. */
+  /** Sets the region as if {@code --region} were given, so it is saved with the other options. */
   void assumeRegion(String known) {
     region = known;
   }
@@ -187,8 +186,7 @@ final class FollowOptions {
   }
 
   /**
-   * Validates the trust file and returns its path, so that a bad file is refused before a timer
-   * changes.
+   * Validates the trust file and returns its path, so that a bad file is refused before the systemd timer is installed or changed.
    */
   private Optional<String> trust() throws IOException, CommandFailure {
     if (trust == null || trust.equals(TrustOption.NONE)) {
@@ -230,7 +228,7 @@ final class FollowOptions {
     all.putAll(settings);
     all.values().removeIf(String::isEmpty);
     String keys = settings.getOrDefault(SSH_KEYS, "");
-    // Save an absolute path, because qm reads the key file again for each version, from another
+    // Save an absolute path, because Proxmox's qm reads the key file again for each version, from another
     // directory.
     if (!keys.isEmpty() && kind.equals("proxmox")) {
       Path file = Path.of(keys).toAbsolutePath().normalize();
@@ -250,24 +248,24 @@ final class FollowOptions {
         .or(() -> Optional.ofNullable(program).map(any -> FollowEntry.RUN));
   }
 
-  /** Whether an entry matches the platform, template name and region, as far as they were typed. */
+  /** Whether a saved {@link FollowEntry} has the platform, template name and region from the command line. An absent option matches any value. */
   boolean match(FollowEntry entry) {
     return kind().orElse(entry.kind()).equals(entry.kind())
         && (name == null || name.equals(entry.name()))
         && (region == null || region.equals(entry.region().value()));
   }
 
-  /** Returns the arguments that identify an entry on this host, followed by {@code option}. */
+  /** Returns the {@code image follow} arguments that identify a {@link FollowEntry} on this host, followed by {@code option}. */
   static Object[] naming(FollowEntry entry, String option) {
     return Stream.concat(name(entry).stream(), Stream.of(option)).toArray();
   }
 
-  /** Returns the arguments that tell an entry from all others. */
+  /** Returns the {@code image follow} arguments that identify a {@link FollowEntry}: image, region, template name and destination. */
   static List<String> name(FollowEntry entry) {
     return arguments(entry).subList(0, 4);
   }
 
-  /** Returns the arguments that describe an entry. */
+  /** Returns the {@code image follow} arguments that reproduce all settings of a {@link FollowEntry}. */
   static List<String> arguments(FollowEntry entry) {
     List<String> words =
         new ArrayList<>(

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs one pass of {@code image follow}, saves its result for the next pass, and reports it to the
+ * Runs one pass of {@code image follow}, which updates the host's template to the latest version. Saves its result for the next pass, and reports it to the
  * head office. Not thread-safe.
  *
  * @param byTimer false if a user has typed the command
@@ -42,7 +42,7 @@ record FollowPassRunner(
     return HostName.read().orElse("unknown");
   }
 
-  /** Runs the pass, unless the timer is backing off after a failure. */
+  /** Updates the template once, and reports the result. A run from the systemd timer skips the update during the backoff after a failure. */
   HostReport run() throws IOException, InterruptedException, CommandFailure {
     Optional<LastPassResult> last = LastPassResult.read(cache.directory());
     Optional<String> wanted = region.wanted();
@@ -56,21 +56,18 @@ record FollowPassRunner(
     FollowPass pass =
         new FollowPass(cache, platform, last.flatMap(it -> it.report().version()), notes);
     try {
-      // Also check the platform in the timer's first pass, because systemd gives it another
-      // environment and limits.
+      // Check the hypervisor platform in each manual run, and in the systemd timer's first run, because systemd uses another environment and other limits.
       if (!byTimer || last.filter(LastPassResult::byTimer).isEmpty()) {
         platform.check();
       }
       pass.run(region, seen);
     } catch (OutdatedVersionException e) {
-      // Always report an outdated offer, even in the first pass, because it may be a rollback
-      // attack.
+      // The site has served an outdated version. Always report that to the head office, because it may be a rollback attack.
       var unused =
           report(last, wanted, pass, Optional.of(TextSanitizer.of(CommandErrorHandler.message(e))));
       throw withWayOut(e);
     } catch (IOException | CommandFailure e) {
-      // Do not report a failed first attempt (often a typo), which would register the host, or a
-      // failed attempt to change a timer's options.
+      // Two kinds of failure are not reported to the head office: a first run (often a typo), because the report would register the host, and a run with other options than the installed timer's.
       boolean hasTimer = FollowTimers.has(cache.entry());
       if (hasTimer
           ? FollowTimers.repeats(cache.entry())

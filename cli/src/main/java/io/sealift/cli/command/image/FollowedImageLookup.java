@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The head office's view of a name that hosts follow.
+ * Asks the head office about an image that hosts follow: which region a host is in, and whether a version has reached that region.
  *
  * @param image as {@code web} or {@code ACCOUNT/web}
  */
 record FollowedImageLookup(ApiClient client, String image) {
 
-  /** Returns the region from which a host has reported. */
+  /** Returns the region that the host has named in its {@code image follow} reports. */
   String regionOf(String host) throws IOException, InterruptedException, CommandFailure {
     List<String> regions =
         find().flatMap(NameJson::hosts).orElse(List.of()).stream()
@@ -46,8 +46,7 @@ record FollowedImageLookup(ApiClient client, String image) {
   }
 
   /**
-   * Waits while the first version is being copied to a new site. Otherwise returns at once, and
-   * leaves any error to the follow pass.
+   * Waits while the first version is being copied to a new site. Otherwise returns at once, also after a lookup error, which the following template update reports.
    */
   void awaitFirstCopy(
       SiteRequestRouter sites, RegionId region, TemplatePlatform platform, UserMessages notes)

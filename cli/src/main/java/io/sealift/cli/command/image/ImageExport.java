@@ -194,8 +194,7 @@ public final class ImageExport extends ClientCommand {
   }
 
   /**
-   * Receives the next disk, and keeps its file locked while the others follow. The files get their
-   * names only when all are complete, so that a failed transfer leaves no mix of two versions.
+   * Downloads the remaining disks into temporary files, recursively, so that each file stays locked until the end. The files get their final names only when all are complete, so that a failed transfer leaves no mix of two versions.
    */
   private void toFiles(List<DiskDownload> downloads, List<PartialExportFile> complete)
       throws IOException, InterruptedException, CommandFailure {

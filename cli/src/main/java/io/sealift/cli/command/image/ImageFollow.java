@@ -119,7 +119,7 @@ public final class ImageFollow extends ClientCommand {
     }
   }
 
-  /** Returns the entry to follow. An existing timer keeps the options that were not typed. */
+  /** Returns this run's settings: the given options, merged into those of an installed timer. */
   private FollowEntry toFollow(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     Optional<FollowEntry> saved =
@@ -146,7 +146,7 @@ public final class ImageFollow extends ClientCommand {
     return entry;
   }
 
-  /** Builds an entry from the options. The region defaults to that of an existing timer. */
+  /** Parses the options. Without {@code --region}, uses the installed timer's or host's region. */
   private FollowEntry typed(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     String name = options.check(image);
@@ -221,7 +221,7 @@ public final class ImageFollow extends ClientCommand {
                 entry.name(), entry.destination(), entry.image(), report.version().orElseThrow()));
   }
 
-  /** Installs the timer although the region has lost the image, so the next version arrives. */
+  /** Installs the systemd timer without creating a template, because the region has lost the image. The timer then picks up the next version. */
   private void installWithoutPass(ApiClient client, FollowEntry entry, HostCommandRunner programs)
       throws IOException, InterruptedException {
     install(client, entry, programs);
@@ -266,7 +266,7 @@ public final class ImageFollow extends ClientCommand {
         .toAbsolutePath();
   }
 
-  /** Returns the file of {@link RollbackGuard}, outside the cache, which may be emptied. */
+  /** Returns the {@link RollbackGuard}'s state file. It must survive a deletion of the cache. */
   private Path decisionsOf(FollowEntry entry) {
     return SavedContexts.directory(environment())
         .map(own -> own.resolve("follow"))
@@ -280,7 +280,7 @@ public final class ImageFollow extends ClientCommand {
         new ArrayList<>(List.of(programs.find(program().calledAs()).toString(), "image", "follow"));
     command.addAll(FollowOptions.arguments(entry));
     command.add("--once");
-    // With a saved login, the timer also gets the next access key that the user logs in with.
+    // Give the timer the saved login's name, not its key, so a later 'sealift login' also applies.
     boolean isLogin =
         contextName().isPresent() && !environment().containsKey(ClientSettings.ACCESS_KEY_ID);
     if (isLogin) {
@@ -292,7 +292,7 @@ public final class ImageFollow extends ClientCommand {
     FollowTimers.install(entry, programs, command, isLogin ? Map.of() : cluster.variables());
   }
 
-  /** Finds the entry with a timer that the options choose. */
+  /** Returns the saved settings of the systemd timer that matches the image and the options. */
   private Optional<Saved> withTimer() throws IOException, CommandFailure {
     List<Saved> found =
         timers()
@@ -311,7 +311,7 @@ public final class ImageFollow extends ClientCommand {
     return found.stream().findFirst();
   }
 
-  /** Finds an entry with a timer, or else one that {@code --once} has used with these options. */
+  /** Finds the settings that {@code --stop} removes: a timer's, or a past {@code --once} run's. */
   private Saved toStop(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<Saved> saved = withTimer();
     if (saved.isPresent()) {
@@ -336,7 +336,7 @@ public final class ImageFollow extends ClientCommand {
       FollowTimers.remove(entry, programs);
     }
     try (FileChannel unusedLock = cache.lock()) {
-      // The timer's pass may have been in the middle of an import, and no later pass follows.
+      // Stopping the timer may have interrupted a template's creation, so clean up after it now.
       try {
         new FollowPass(cache, entry.platform(programs, notes()), Optional.empty(), notes())
             .completeTemplates();

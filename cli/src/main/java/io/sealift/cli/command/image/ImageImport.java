@@ -59,8 +59,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImageImport extends JobWatchingCommand {
   /**
-   * The long poll between retries of an import request. Each retry writes a journal record, so it
-   * lasts a second.
+   * How long to wait for another client's import job before retrying the import request. The wait is a full second, because each retry writes a journal record.
    */
   private static final JobWait UNTIL_NEXT_QUESTION = new JobWait(Optional.of(1000));
 
@@ -98,7 +97,8 @@ public final class ImageImport extends JobWatchingCommand {
 
   private Optional<ImportSigner> signing = Optional.empty();
 
-  /** The geometry divides a disk of a given size into blocks and segments. */
+  /** Creates the command.
+ * @param geometry returns the block and segment sizes for a disk size in bytes */
   public ImageImport(LongFunction<SnapshotGeometry> geometry) {
     this.files = new ImportFileOptions(geometry);
   }
@@ -230,8 +230,7 @@ public final class ImageImport extends JobWatchingCommand {
   }
 
   /**
-   * Ends the import of an existing version. If the region lacks it, the coordinator has started a
-   * copy.
+   * Finishes an import that needs no upload, because its content equals an existing version. If the region lacks that version, waits for the copy job that the coordinator has started.
    */
   private ImportResult unchanged(ApiClient client, ImportRequest request, ImportAnswer answer)
       throws IOException, InterruptedException, CommandFailure {
@@ -295,7 +294,7 @@ public final class ImageImport extends JobWatchingCommand {
         "Imported as %s: %ssent %s"
             .formatted(
                 version,
-                // Omit the disk size: the regions' lines follow, and show the smaller data size.
+                // With --wait, omit the disk size: the progress lines that follow show a different, smaller size.
                 wait && isInteractive()
                     ? ""
                     : "size %s, ".formatted(QuantityFormat.bytes(sizeBytes)),
@@ -307,7 +306,7 @@ public final class ImageImport extends JobWatchingCommand {
   }
 
   /**
-   * Returns the ended job. Cancels the job when another try cannot succeed.
+   * Uploads the disks, and returns the import job once it has ended. Cancels the job after a permanent error.
    *
    * @param isJoined whether another run has started the job, and may still be uploading
    */
@@ -330,7 +329,7 @@ public final class ImageImport extends JobWatchingCommand {
         throw e;
       }
       notResumable();
-      // A problem with this machine's file is no reason to end the work of another client.
+      // After a local file error, do not cancel a job that another client has started and may still be uploading to.
       String end = isJoined && e instanceof LocalFileException ? job.leave() : job.cancel();
       throw CommandFailure.failed("%s; %s".formatted(e.getMessage(), end), e);
     }

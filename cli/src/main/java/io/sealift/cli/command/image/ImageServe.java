@@ -128,7 +128,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
 
   private record ServedScope(String region, Optional<ImageFound> image) {}
 
-  /** Waits for an agent or a coordinator, because the machines of a site start in any order. */
+  /** Resolves the region and image to serve. Retries until an agent or a coordinator answers, because the machines of a site start in any order. */
   private ServedScope awaitChoice(SiteRequestRouter sites)
       throws IOException, InterruptedException, CommandFailure {
     NativeLibraries.load();
@@ -177,8 +177,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
   }
 
   /**
-   * Whether {@code other} may be served under the typed name. Each NBD client triggers a new
-   * lookup, so a pinned digest is checked each time.
+   * Whether the image that an NBD client requests ({@code other}) is covered by the NAME argument, which resolved to {@code named} at startup. If NAME includes a digest, the digests must match, too.
    */
   private boolean covers(ImageJson named, ImageJson other) {
     boolean isPinned = ImageName.parse(String.valueOf(name)).flatMap(ImageName::digest).isPresent();
@@ -231,7 +230,7 @@ public final class ImageServe extends ClientCommand implements UsageAdvice {
     try {
       Systemd.status(line);
     } catch (IllegalStateException e) {
-      // VMs must not lose their disks because of a status line.
+      // Only warn: a failed status update to systemd must not stop the server that VMs read from.
       warn(String.valueOf(e.getMessage()));
     }
   }

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
           + " vouches for."
     })
 public final class ImageSign extends ClientCommand {
-  /** A file up to this size may be a key that a user has given in place of the disk. */
+  /** Files below this size are checked for being an SSH key that the user has passed as the disk by mistake. */
   private static final int KEY_BYTES = 16 << 10;
 
   @Parameters(index = "0", paramLabel = "VERSION", description = "The version, as web:7.")
@@ -73,7 +73,8 @@ public final class ImageSign extends ClientCommand {
 
   @Mixin private DownloadOptions sourceOptions = new DownloadOptions();
 
-  /** The geometry divides a disk of a given size into blocks and segments. */
+  /** Creates the command.
+ * @param geometry returns the block and segment sizes for a disk size in bytes */
   public ImageSign(LongFunction<SnapshotGeometry> geometry) {
     this.files = new ImportFileOptions(geometry);
   }
@@ -138,7 +139,7 @@ public final class ImageSign extends ClientCommand {
   }
 
   /**
-   * Requires each boot fact to match a typed option, or else the latest version. An attacker could
+   * Refuses to sign unless the version's boot mode, architecture and platform match the user's options, which default to the latest version's values. An attacker could
    * have imported the genuine bytes with other boot facts.
    */
   private void requireKnownFacts(ApiClient client, ImageName name, Build build)

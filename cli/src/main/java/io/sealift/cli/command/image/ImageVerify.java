@@ -30,8 +30,7 @@ public final class ImageVerify extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageFound named = image.image(client);
     noteVersion(named);
-    // No block leaves the region, and the result names the region. So any copy may be verified
-    // instead of the local one.
+    // Without --region, prefer the copy in this machine's region. Falling back to another region's copy is harmless, because verification transfers no blocks.
     List<ImageJson> copies = image.region().isPresent() ? List.of() : named.copies();
     Optional<String> own =
         LocalRegionFinder.among(

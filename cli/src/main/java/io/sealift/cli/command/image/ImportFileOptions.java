@@ -97,7 +97,7 @@ final class ImportFileOptions {
     }
   }
 
-  /** Refuses mistakes before a download or a conversion, which may take long. */
+  /** Validates the options before a download or a conversion, which may take long. */
   void check(DiskInput first) throws IOException, CommandFailure {
     if (sizeBytes != null
         && !first.equals(new DiskInput.FromFile(PipedDisk.ARGUMENT))
@@ -130,7 +130,7 @@ final class ImportFileOptions {
         : DownloadDirectory.in(temporaryDirectory);
   }
 
-  /** Opens the first file, which has been fetched, and the data disks. */
+  /** Opens the system disk or OVA, which must be downloaded already, and the data disks. */
   InspectedFiles open(
       ImportInput origin, InputStream input, ProgressDisplay display, UserMessages notes)
       throws IOException, InterruptedException, CommandFailure {

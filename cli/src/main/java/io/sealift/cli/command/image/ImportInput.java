@@ -23,14 +23,14 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where the first file of an import comes from. This is known before the file is read. */
+/** The main input of an import (a local file, URL, NBD export or standard input), with its expected checksum. */
 final class ImportInput implements AutoCloseable {
   private final DiskInput file;
   private final Optional<Checksum> expected;
 
   private final Optional<Download> download;
 
-  /** A local file as it was before its checksum was computed. */
+  /** The local file's path and identity, recorded before its checksum was verified, to detect later changes. */
   private Optional<Map.Entry<Path, DiskFile.Identity>> checked = Optional.empty();
 
   ImportInput(DiskInput file, Optional<Checksum> expected, Optional<Download> download) {
@@ -46,7 +46,7 @@ final class ImportInput implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Whether the coordinator may know the file by its checksum, which would save the download. */
+  /** Whether the input is a URL with an expected checksum. The download can then be skipped if the coordinator knows a version with that checksum. */
   boolean isCheckedDownload() {
     return download.isPresent() && expected.isPresent();
   }
@@ -56,7 +56,7 @@ final class ImportInput implements AutoCloseable {
     if (expected.isEmpty() && address().isEmpty()) {
       return Optional.empty();
     }
-    // Record the options that change which disks the same file yields.
+    // Record --format and --data-disk, because with them the same file can yield a different image.
     List<String> choices = new ArrayList<>();
     format.ifPresent(stated -> choices.add(stated.label()));
     if (!dataDisks.isEmpty()) {
@@ -109,14 +109,13 @@ final class ImportInput implements AutoCloseable {
     }
   }
 
-  /** Whether the next run can continue a download of this one. */
+  /** Whether downloaded bytes are on disk, so that repeating the command would resume the download. */
   boolean hasDownloaded() {
     return download.filter(Download::hasBytes).isPresent();
   }
 
   /**
-   * Remembers the digest of a download that equals a version from another file. The coordinator
-   * does not know this file's checksum, so the next run would download it again.
+   * Caches the image digest of a downloaded file locally, so that the next run can skip the download. This is needed if the same content was first imported from another file, because the coordinator then does not know this file's checksum.
    */
   void rememberDigest(ImportRequest request, ImageDigest digest) throws IOException {
     if (isCheckedDownload()) {
@@ -124,7 +123,7 @@ final class ImportInput implements AutoCloseable {
     }
   }
 
-  /** Returns the digest from {@link #rememberDigest} of an earlier run. */
+  /** Returns the image digest that an earlier run has cached for this download, if any. */
   Optional<ImageDigest> rememberedDigest(ImportRequest request) throws IOException {
     return isCheckedDownload()
         ? download.orElseThrow().recall(digestQuestion(request)).map(ImageDigest::new)
@@ -143,7 +142,7 @@ final class ImportInput implements AutoCloseable {
     if (download.isPresent()
         && expected.isEmpty()
         && failure.getCause() instanceof ImageRefusedException) {
-      // Without a checksum, the download may be corrupt, and the next run would reuse it.
+      // Delete the rejected file: without a checksum, the download may be corrupt, and the next run would reuse it.
       download.get().delete();
     }
     return address()

@@ -17,7 +17,7 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints p
     return answer.name() + answer.version().map(number -> ":" + number).orElse("");
   }
 
-  /** Returns the lines for the time before the upload. */
+  /** Returns the messages to print before the upload, for example that an earlier import is being continued. */
   List<String> ofDecision() {
     List<String> lines = new ArrayList<>(answer.notices());
     if (answer.outcome().is(Outcome.CONTINUES)) {
@@ -27,7 +27,7 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints p
           "%s has this content, so the import fills that version in region %s, with its label, description and tags"
               .formatted(version(), request.region()));
     } else if (answer.outcome().is(Outcome.NEW_VERSION)) {
-      // Only mention unfinished imports: the user must judge whether they are abandoned or still
+      // List other unfinished imports of this name, but do not cancel them: the user must judge whether they are abandoned or still
       // uploading.
       for (UnfinishedImport other : answer.unfinished()) {
         lines.add(
@@ -42,8 +42,7 @@ record ImportMessages(ImportAnswer answer, ImportRequest request, CommandHints p
   }
 
   /**
-   * Returns the last line of an import that has changed nothing, with the options that had no
-   * effect.
+   * Returns the "is up to date" message for an import of existing content. It lists the requested label, description or tags that were ignored.
    */
   String ofUnchanged(ImageJson image) {
     List<String> ignored = new ArrayList<>();

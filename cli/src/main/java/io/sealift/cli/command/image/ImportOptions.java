@@ -74,12 +74,12 @@ final class ImportOptions {
 
   @Mixin private TransferOption transfer = new TransferOption();
 
-  /** The user's choice of the transfer, or else the one in a coordinator's answer. */
+  /** Returns the transfer mode from {@code --transfer}, or else the default in the coordinator's response. */
   TransferMode transfer(ImportAnswer answer) {
     return transfer.orDefault(answer.transfer().orElseThrow());
   }
 
-  /** The request without the disks and the base. Its token only covers the retries of this run. */
+  /** Builds the import request from the options; the caller adds the disks and the base image later. Each run of the command gets a new idempotency token. */
   ImportRequest request(ApiClient client, DiskInput file)
       throws IOException, InterruptedException, CommandFailure {
     if (name == null && file.fileName().isEmpty()) {
@@ -118,8 +118,7 @@ final class ImportOptions {
   /**
    * Returns the id of the image that {@code --base} names.
    *
-   * @param mayContinue whether this may be the second run of the command, so that the image may be
-   *     gone
+   * @param mayContinue whether the command may be resuming an import; a missing base image is then no error
    */
   Optional<String> baseId(
       ApiClient client, String chosenRegion, boolean mayContinue, Consumer<String> notes)

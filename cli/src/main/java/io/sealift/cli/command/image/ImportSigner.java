@@ -39,7 +39,7 @@ final class ImportSigner {
   }
 
   /**
-   * Whether the key has signed the version that a request means, even if the request has no disks.
+   * Whether the request matches an existing version that this SSH key has already signed. It can be called before the disks are hashed.
    */
   boolean hasSigned(ImportRequest request) throws IOException, InterruptedException {
     return client
@@ -50,7 +50,7 @@ final class ImportSigner {
   }
 
   /**
-   * Sends a request that has its disks. Signs again if another import has taken the version's
+   * Signs and sends an import request, which must already contain the disks' digests. Signs again if another import has taken the version's
    * number meanwhile.
    */
   ImportAnswer send(ImportRequest request, Sender sender)
@@ -77,7 +77,7 @@ final class ImportSigner {
   }
 
   /**
-   * Checks the statement for a retry: only the version number may change, and only upwards.
+   * Checks the data that the coordinator asks to sign after it has refused a signature: only the version number may change, and only upwards.
    * Otherwise a compromised head office could collect arbitrary signatures.
    */
   private ImageStatement after(ImageStatement refused, ImageStatement next) throws CommandFailure {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Supplies one follow pass with the catalogue and the disks of its region. It exports each version
+ * Supplies one run of {@code image follow} with the catalogue and the disks of its region. It exports each version
  * over the files of the last one, so that only the changes arrive. One thread uses it.
  */
 final class RegionFollowSource implements FollowPass.ImageSource {
@@ -44,7 +44,8 @@ final class RegionFollowSource implements FollowPass.ImageSource {
   private long receivedBytes;
 
   /**
-   * @param displays gives a new display for each disk
+   * Creates the source for one run of {@code image follow}.
+ * @param displays creates a progress display for each disk
    */
   RegionFollowSource(
       FollowCache cache,
@@ -85,12 +86,12 @@ final class RegionFollowSource implements FollowPass.ImageSource {
     try {
       return catalog().find(cache.entry().image()).image().status().is(ImageStatus.LOST);
     } catch (IOException e) {
-      return false; // The follow pass reports this error.
+      return false; // The error is cached, and the next call of catalog() throws it again.
     }
   }
 
   /**
-   * Returns a fingerprint of the latest version, which changes with each release, rollback and
+   * Returns a string for detecting changes of the latest version. It changes with each release, rollback and
    * signature. Empty if the site offers no version.
    */
   Optional<String> wanted() throws InterruptedException {

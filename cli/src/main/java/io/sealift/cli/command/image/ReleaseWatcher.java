@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /**
  * Follows a version until its rule has brought it to all required regions.
  *
- * @param notes takes a line whenever a region waits for another reason
+ * @param notes receives status messages for the user
  */
 record ReleaseWatcher(
     ApiClient client,
@@ -79,7 +79,7 @@ record ReleaseWatcher(
         .forEach(region -> notes.accept(region.region() + ": left out; it catches up by itself"));
   }
 
-  /** Names the candidate that this version waits for, and what holds that one up. */
+  /** Prints which other version must be released before the watched version, and why that other version's copies are delayed. */
   private void showTurn(NameJson named) {
     StringBuilder line = new StringBuilder("%s:%d waits for its turn".formatted(name, number));
     for (VersionJson other : named.versions()) {

@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Shows an import or export to its user.
+ * Shows the progress and the retries of an import or export.
  *
  * @param work names the progress bar
- * @param notes takes lines for people
+ * @param notes receives the messages about retries
  */
 record TransferProgressPrinter(
     ProgressDisplay display, String work, Supplier<String> state, Consumer<String> notes)

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code operation cancel}. */
+/** {@code operation cancel}: cancels a verification or a rebuild. */
 @Command(
     name = "cancel",
     description = {"Cancel a verification or a rebuild.", "A change of a key cannot be cancelled."})

@@ -4,7 +4,7 @@ import io.sealift.cli.argument.ByteCountConverter;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a rate as {@link ByteCountConverter} does. {@code none} is 0 for the API. */
+/** Parses a rate limit in bytes per second, such as {@code 50M}. {@code none} becomes 0, which the API takes as unlimited. */
 final class RateArgument implements ITypeConverter<Long> {
   private static final String NONE = "none";
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 /** The commands that enable, disable or rotate a user's key, or schedule or cancel its deletion. */
 @Command
 public final class KeyAction extends ClientCommand {
-  /** The fields of {@code --json}. */
+  /** The result that the command prints with {@code --json}. */
   private record Result(String keyId, String action, String result, boolean pending) {}
 
   private static final String STILL_USES = "may still use the key";
@@ -42,8 +42,7 @@ public final class KeyAction extends ClientCommand {
                 KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
                 new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
             : client.call(route.of(keyId));
-    // Only the site can change its key ring. If it is offline, a disabling or deletion stays
-    // pending in the journal.
+    // Do not wait for an offline site to disable or delete a key. Only the site can change its key ring, so the request stays pending in the journal until the site is back.
     boolean withdraws = deletes || route.equals(KeyApi.DISABLE_KEY);
     OperationJson operation =
         withdraws

@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code key create}: a customer key in a region's key service. */
+/** {@code key create}: creates a user's encryption key in a region's key service. */
 @Command(name = "create", description = "Create a key of your own in a region.")
 public final class KeyCreate extends ClientCommand {
-  /** The fields of {@code --json}. */
+  /** The result that the command prints with {@code --json}. */
   private record Result(KeyId keyId, String name, String region, boolean created) {}
 
   @Parameters(
@@ -56,7 +56,7 @@ public final class KeyCreate extends ClientCommand {
     printout.line(keyId.value());
   }
 
-  /** The user's key of this name. A disabled key does not count, because it cannot be used. */
+  /** Finds the user's existing key with the requested name in the region. A disabled key does not count, because it cannot be used. */
   private Optional<KeyId> known(ApiClient client, String chosen)
       throws IOException, InterruptedException {
     if (name == null) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code region accept-key-ring}: gives up keys that no backup has. */
+/** {@code region accept-key-ring}: accepts that a region's missing keys, and the images encrypted with them, are lost for good. */
 @Command(
     name = "accept-key-ring",
     description = {

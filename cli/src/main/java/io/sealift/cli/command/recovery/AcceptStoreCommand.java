@@ -42,7 +42,7 @@ public final class AcceptStoreCommand extends ClientCommand {
                 .command("image import", "FILE", "--name", "NAME:VERSION", "--region", region));
   }
 
-  /** Prints the losses that an operation lists, and its result. */
+  /** Prints the lost images and keys that an operation reports, and its result. */
   static void print(OperationJson operation, CommandOutput printout) {
     operation.lines().orElse(List.of()).forEach(printout::line);
     printout.line(operation.result().orElse(""));

@@ -31,7 +31,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code confirm-restore}: lists the access keys and shares of a backup, and lets them work again.
+ * {@code confirm-restore}: lists the access keys and shares that are suspended after a restore, and reactivates them with {@code --yes}.
  */
 @Command(
     name = "confirm-restore",
@@ -84,7 +84,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
     Confirmation confirmation = new Confirmation(Optional.of(except), Optional.empty());
     if (restore.confirmed() && (yes || except.isEmpty())) {
       if (!except.isEmpty()) {
-        // Refused if one of them works.
+        // The restore is already confirmed. Send --except anyway, so that the coordinator reports an error if a listed key, share or region is active.
         client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
       }
       printout.line("No restore waits for a confirmation.");
@@ -125,12 +125,11 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Confirms in two steps: first the sites, then all other rights. Otherwise a revoked key would
-   * work until the sites' revocation proofs arrive.
+   * Confirms the restore in two steps: first readmits the sites, then reactivates access keys and shares. In between, the sites can prove which keys were revoked after the backup, so that these keys never work again.
    */
   private RestoreJson confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
-    // Older coordinators support neither revocation proofs nor the sites-only step.
+    // Readmit the sites in a separate first step only if the coordinator supports that. Older coordinators do not, and send no "doubtful" list.
     boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
     client.call(
         RecoveryApi.CONFIRM_RESTORE,
@@ -144,8 +143,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Waits until the readmitted sites have reported their images. Until then, an import would skip
-   * version numbers.
+   * Waits until the sites that were suspended by the restore have reported their images. Until then, imports skip version numbers, because a site may have unknown versions.
    */
   private RestoreJson awaitSites(ApiClient client, List<RegionId> suspended)
       throws IOException, InterruptedException {
@@ -175,14 +173,14 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Appends the {@code PROOF} cell to each row. {@code column} is the index of the cell with the
-   * right's name.
+   * Appends a cell to each table row that says whether its access key, share or rule may have been revoked after the backup.
+ * @param column the index of the cell with the name of the key, share or rule
    */
   private static List<List<String>> marked(
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> marked = new ArrayList<>();
     for (List<String> row : rows) {
-      // Older coordinators have no revocation proofs, so every right counts as doubtful.
+      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then mark every row as doubtful.
       boolean isDoubtful =
           restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
       marked.add(

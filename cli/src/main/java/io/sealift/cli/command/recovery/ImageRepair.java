@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
       "The image keeps its id, name, tags, shares and key."
     })
 public final class ImageRepair extends JobWatchingCommand {
-  /** The fields of {@code --json}. */
+  /** The result that the command prints with {@code --json}. */
   private record Result(ImageId imageId, List<JobJson> jobs, boolean repaired) {}
 
   @Mixin private ObjectArgument image = new ObjectArgument();
@@ -49,7 +49,7 @@ public final class ImageRepair extends JobWatchingCommand {
     ImageJson found = broken(image.image(client));
     ImageId imageId = found.imageId();
     if (found.status().is(ImageStatus.AVAILABLE)) {
-      // The region's own repair may have been faster.
+      // A healthy image is no error: an automatic repair may have fixed it already.
       printout.result(new Result(imageId, List.of(), false));
       printout.line(
           "%s has no known damage, or is already repaired; image verify checks it"

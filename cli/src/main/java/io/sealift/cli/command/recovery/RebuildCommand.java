@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
       "Administrators only."
     })
 public final class RebuildCommand extends ClientCommand {
-  /** One region in {@code --json}. */
+  /** The result of one region's rebuild in the {@code --json} output. */
   private record Report(
       RegionId region,
       CopyJobId operationId,
@@ -133,7 +133,7 @@ public final class RebuildCommand extends ClientCommand {
   }
 
   /**
-   * Merges the regions' failures into one, with a line for each. Keeps the exit code if all agree.
+   * Merges the regions' failures into one, with a line for each. The exit code is {@code FAILED} unless all failures have the same code.
    */
   private static CommandFailure together(Map<String, CommandFailure> failed) {
     List<ExitCode> codes =

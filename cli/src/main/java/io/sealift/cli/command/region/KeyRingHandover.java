@@ -17,10 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region's key ring, on its way from a backup to a joining machine. It is encrypted again under a
- * new key, which is only in the join line. So the recovery key reaches no other machine.
+ * A region's key ring from a backup, prepared for a machine that joins the region. It is re-encrypted under a one-time key that appears only in the printed {@code sealift join} command, so the recovery key never leaves the administrator's machine.
  *
- * @param file in base64
+ * @param file the re-encrypted key ring, in Base64
  */
 record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key, String file) {
   /**
@@ -53,8 +52,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
     try {
       label = backups.open(chosen, content);
     } catch (IOException e) {
-      // Report a wrong recovery key, the usual cause. It is checked only now, because an old key
-      // may still open a backup.
+      // Decryption has failed, usually because of a wrong recovery key, so report that if it applies. Checking earlier would reject a replaced recovery key that still opens this backup.
       StoredBackups unused = backups.requireCurrentKey();
       throw e;
     }
@@ -66,7 +64,7 @@ record KeyRingHandover(BackupFileJson source, KeyRingId ringId, RecoveryKey key,
   }
 
   /**
-   * Appends the handover key to a join token. The joining machine never sends this suffix to the
+   * Appends the one-time key that decrypts this key ring to a join token. The joining machine never sends this suffix to the
    * coordinator.
    */
   SiteApi.JoinTokenJson addTo(SiteApi.JoinTokenJson token) {

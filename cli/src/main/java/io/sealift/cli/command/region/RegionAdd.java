@@ -38,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code region add}: adds a region if it is new, and prints the command for its machine. */
+/** {@code region add}: adds a region if it is new, and prints the command that joins a machine to the region. */
 @Command(
     name = "add",
     description = {
@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class RegionAdd extends ClientCommand {
   /**
-   * How long to wait for the old machine to count as dead. It exceeds an idle agent's heartbeat
+   * How long {@code --replace} waits for the coordinator to consider the region's old machine dead. It exceeds an idle agent's heartbeat
    * interval.
    */
   private static final Duration SILENCE = Duration.ofMinutes(4);
@@ -181,7 +181,7 @@ public final class RegionAdd extends ClientCommand {
   }
 
   /**
-   * Requests the replacement, and retries while the dead machine still counts as running. Gives up
+   * Asks the coordinator to replace the region's machine, and retries until the old machine's heartbeat has timed out. Gives up
    * if an agent sends a new heartbeat.
    */
   private OperationAccepted replaceWhenSilent(

@@ -12,7 +12,7 @@ import java.util.Optional;
 public final class RegionHealthText {
   private RegionHealthText() {}
 
-  /** Returns the kind and the health, as in {@code S3, ok}. */
+  /** Returns the type and health of the region's store, as in {@code S3, ok}. */
   public static String store(RegionJson region) {
     return region.storeMissing()
         ? "missing"
@@ -27,7 +27,7 @@ public final class RegionHealthText {
             .orElse("unknown");
   }
 
-  /** Returns the kind and the health, as in {@code Vault, unavailable}. */
+  /** Returns the type and health of the key ring's protection, as in {@code Vault, unavailable}. */
   public static String keys(RegionJson region) {
     return region.keyRing().is(KeyRingCondition.IN_ORDER)
         ? region

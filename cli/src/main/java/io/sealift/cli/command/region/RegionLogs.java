@@ -20,7 +20,7 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code region logs}: asks a site for its checks and its log. */
+/** {@code region logs}: fetches and prints a site's recent log and the results of its health checks. */
 @Command(
     name = "logs",
     description = {
@@ -30,8 +30,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class RegionLogs extends ClientCommand {
   /**
-   * How long to wait for an offline site, because an agent that waits for its keys counts as
-   * offline but still responds.
+   * How long to wait for the logs of a site that is listed as offline. It may still respond, because an agent that cannot open its key ring also counts as offline.
    */
   private static final Duration OFFLINE_WAIT = Duration.ofSeconds(4);
 
@@ -61,7 +60,7 @@ public final class RegionLogs extends ClientCommand {
     logs.agents().forEach(this::print);
   }
 
-  /** Prints an agent's log and then its checks, so that the checks stay on the screen. */
+  /** Prints an agent's log and then its health checks, so that the checks stay on the screen. */
   private void print(AgentLogJson agent) {
     printout.line("Agent %s of region %s reports this log:".formatted(agent.agentId(), region));
     agent.log().forEach(printout::line);

@@ -97,7 +97,7 @@ public final class RegionSet extends ClientCommand {
               + " first none.")
   private @Nullable Long maxOfflineSeconds;
 
-  /** Reads a time as seconds. {@code none} is 0 for the API. */
+  /** Parses {@code --max-offline} into seconds. {@code none} becomes 0, which means no limit. */
   static final class OfflineLimitConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -109,7 +109,7 @@ public final class RegionSet extends ClientCommand {
     }
   }
 
-  /** Reads a time as seconds. {@code off} is 0 for the API. */
+  /** Parses {@code --scrub-every} into seconds. {@code off} becomes 0, which disables scrubs. */
   static final class ScrubIntervalConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -234,7 +234,7 @@ public final class RegionSet extends ClientCommand {
     return region.maxOfflineSeconds().map(QuantityFormat::duration).orElse(NONE);
   }
 
-  /** Returns a rate of a calendar in words. */
+  /** Formats a bandwidth limit in bytes per second. Empty means unlimited, and 0 means no copies. */
   public static String limit(Optional<Long> rate) {
     return rate.map(bytes -> bytes == 0 ? "no copies" : QuantityFormat.perSecond(bytes))
         .orElse("no limit");

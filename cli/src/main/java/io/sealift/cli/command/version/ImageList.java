@@ -115,7 +115,7 @@ public final class ImageList extends ClientCommand {
   private List<Section> read(ApiClient client, boolean withImages)
       throws IOException, InterruptedException, CommandFailure {
     if (region != null) {
-      // An empty list would hide a mistyped region.
+      // Check that the region exists, so that a typo gives an error instead of an empty list.
       RegionResolver.requireKnown(client, region);
     }
     List<Section> parts = new ArrayList<>();
@@ -165,7 +165,7 @@ public final class ImageList extends ClientCommand {
     return new Images(limited(json), owner().isEmpty() ? total : json.size());
   }
 
-  /** The lists to read: false for the own images, true for the shared ones. */
+  /** Returns an {@code isShared} flag for each section to list: false for the caller's images, true for images shared with the caller. */
   private List<Boolean> parts() {
     if (shared) {
       return List.of(true);
@@ -180,7 +180,7 @@ public final class ImageList extends ClientCommand {
     return limit == null ? filter : filter.limit(limit);
   }
 
-  /** The account in {@code OWNER/NAME}. */
+  /** Returns OWNER if the name argument has the form {@code OWNER/NAME}. */
   private Optional<String> owner() {
     return name == null || !name.contains("/")
         ? Optional.empty()

@@ -15,9 +15,9 @@ public final class ImageNameLookup {
   private ImageNameLookup() {}
 
   /**
-   * The versions of the user's image with this name.
+   * Fetches the versions and the replication rule of one of the user's image names.
    *
-   * @param newest how many versions it shows, besides the latest
+   * @param newest how many of the newest versions to return; the latest released version is always included
    */
   public static Optional<NameJson> find(ApiClient client, String name, int newest)
       throws IOException, InterruptedException {
@@ -27,7 +27,7 @@ public final class ImageNameLookup {
   }
 
   /**
-   * Converts a typed image reference for the API: expands an id prefix, and leaves a name
+   * Converts an image argument from the command line for the API: expands an id prefix, and leaves a name
    * unchanged.
    */
   static String reference(ApiClient client, String given)

@@ -146,7 +146,7 @@ public final class ImageReplicate extends ClientCommand {
   @Option(names = "--stop", description = "Remove the rule. All images stay.")
   private boolean stop;
 
-  /** Reads a time as seconds. */
+  /** Parses a duration such as {@code 12h} into seconds. */
   static final class GracePeriodConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -154,7 +154,7 @@ public final class ImageReplicate extends ClientCommand {
     }
   }
 
-  /** Reads a time as seconds, or {@code forever}. */
+  /** Parses {@code --max-wait} into seconds. {@code forever} becomes {@link Long#MAX_VALUE}. */
   static final class MaxWaitConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -337,7 +337,7 @@ public final class ImageReplicate extends ClientCommand {
                     .formatted(start, version, preposition, DisplayText.list(where) + end)));
   }
 
-  /** When an expired version is deleted, and why some of its images stay. */
+  /** Formats the time until retention deletes a version, and each region's reason for keeping its image, if any. */
   private String delay(VersionJson version) {
     StringBuilder text = new StringBuilder();
     ImageVersionTable.timeUntilDeletion(version, Instant.now())

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Prints names as the table of versions and regions, with their rules and waiting reasons below it.
+ * The table of {@code image list}: a row for each version, and a column for each region. Notes on replication rules, hosts and delayed copies follow below it.
  */
 final class ImageVersionTable {
 
@@ -197,7 +197,7 @@ final class ImageVersionTable {
     }
   }
 
-  /** Counts the hosts with the latest version, and names each other one. */
+  /** Adds a line that counts the hosts with the latest version, and a line for each other host. */
   private void addHosts(NameJson named, List<String> notes, Instant now, int columns) {
     List<FollowerJson> hosts =
         named.hosts().orElse(List.of()).stream()
@@ -281,7 +281,7 @@ final class ImageVersionTable {
         .forEach(
             (region, copy) -> {
               if (copy.state().is(ImageStatus.UNREACHABLE)) {
-                // The reason names the region, and is the same for all its versions.
+                // Print "region unreachable" only once, and not for each version.
                 copy.reason().filter(reason -> !notes.contains(reason)).ifPresent(notes::add);
               } else if (copy.reason().isPresent()) {
                 regions
@@ -301,7 +301,7 @@ final class ImageVersionTable {
     return version.deleteAt().filter(now::isBefore).map(at -> QuantityFormat.age(at, now));
   }
 
-  /** One line about the rule of a name, if it has one. */
+  /** Describes the replication rule of an image name in one line; empty without a rule. */
   static Optional<String> rule(NameJson named) {
     return named
         .rule()
@@ -352,7 +352,7 @@ final class ImageVersionTable {
         .orElse(named.name() + " has no released version");
   }
 
-  /** Returns a warning if no current key of the rule has signed the latest version. */
+  /** Returns a warning if none of the rule's trusted SSH keys has signed the latest version. */
   private static String unsignedLatest(NameJson named) {
     List<String> keys =
         named.rule().flatMap(NameJson.Rule::trust).orElse(List.of()).stream()

@@ -17,8 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The lists of {@code image list}, made from the images of one site. A site knows no rules, pins or
- * running copies.
+ * Builds the data for {@code image list} from one site's catalogue, for use without a coordinator. It lacks replication rules, pins and running copies, which sites do not know.
  */
 record SiteImageListing(SiteCatalog site, Optional<String> search) {
   List<ImageJson> images(boolean isShared) {

@@ -39,7 +39,8 @@ public class VersionAction extends ClientCommand {
       description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
   private String given = "";
 
-  /** The outcome is the state of the version afterwards, in words. */
+  /** Creates a command that calls {@code route}.
+ * @param outcome the version's new state for the success message, such as "pinned" */
   public VersionAction(ApiRoute<VersionChange, NameJson> route, String outcome) {
     this.route = route;
     this.outcome = outcome;
@@ -65,7 +66,7 @@ public class VersionAction extends ClientCommand {
       }
       throw e;
     }
-    // The request names a fixed version, so that a repeated one cannot roll back twice.
+    // For a rollback, send the image's id instead of its name, so that a retried request cannot roll back a second version.
     String reference =
         route.equals(VersionApi.ROLLBACK_VERSION)
             ? image.imageId().value()
@@ -120,8 +121,7 @@ public class VersionAction extends ClientCommand {
   }
 
   /**
-   * Blocks or unblocks the import of a build that has no version, for example a deleted one.
-   * Returns false for other actions, or an unknown build.
+   * Applies {@code withdraw} or {@code release} to a version that does not exist, for example a deleted version. This forbids or allows importing its content. Returns false for other commands, or if the coordinator does not know the content.
    */
   private boolean changeDeleted(ApiClient client, String version)
       throws IOException, InterruptedException {

@@ -15,11 +15,11 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A disk of an image that a running server offers, so that a linked disk can read it. */
+/** The qcow2 backing file of a linked disk: an NBD export of a running {@code sealift image serve}. */
 record BackingFile(NbdAddress export, long sizeBytes) {
   private static final int SECTOR_BYTES = 512;
 
-  /** Refuses a socket that does not serve the image's disk with this number. */
+  /** Returns the NBD export for disk {@code number} of the image, after checking that the socket serves it. */
   static BackingFile at(Path socket, ImageJson image, int number) throws CommandFailure {
     NbdAddress export = new NbdAddress(NbdDisks.pinnedName(image, number), socket);
     long sizeBytes = image.disks().get(number).sizeBytes();
@@ -35,8 +35,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)
       throws CommandFailure {
-    // Also probe a name that must not exist: other NBD servers serve their disk under any export
-    // name.
+    // Check that the server is Sealift's by also requesting an export that does not exist. Other NBD servers accept any export name.
     Optional<String> problem =
         problem(export, sizeBytes)
             .or(
@@ -60,8 +59,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
   }
 
   /**
-   * Connects to the export, and returns why it is unusable. It has no timeout, because the server
-   * may be waiting for a copy's source.
+   * Connects to the NBD export, and returns why it is unusable, or empty if it works. There is no timeout, because the server may have to wait for the source region of a running copy.
    */
   private static Optional<String> problem(NbdAddress export, long sizeBytes) {
     try (SymlinkSafeFile socket = SymlinkSafeFile.of(export.socket().toAbsolutePath());

@@ -211,7 +211,7 @@ public final class DiskCreate extends ClientCommand {
         new NewDiskKey(diskId, image.owner(), image.name(), keyFor(image)));
   }
 
-  /** The chosen key, or else the image's. The service key takes the place of the default key. */
+  /** Returns the key that wraps the new disk's passphrase: {@code --key}, or else the image's key. For an image under the region's default key, returns the service key. */
   private String keyFor(ImageJson image) throws CommandFailure {
     if (key != null) {
       return key;

@@ -22,8 +22,7 @@ record DiskHolds(ApiClient client) {
   }
 
   /**
-   * Returns the holds of the disk, of its copies, and of earlier disks in its place. Empty if the
-   * access key finds no image.
+   * Returns the image's holds that have this disk's id, or its host and path. They may belong to a copy of the file, or to an earlier file at that path. Empty if the image is not found.
    */
   Optional<List<ImageHold>> of(VmDiskFile disk) throws IOException, InterruptedException {
     String place = placeOf(disk);

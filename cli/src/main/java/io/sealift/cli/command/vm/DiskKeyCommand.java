@@ -33,7 +33,7 @@ public final class DiskKeyCommand extends ClientCommand {
                         file + " was created with --plain, and has no passphrase"));
     printout.result(Map.of("passphrase", passphrase));
     if (!printout.asJson()) {
-      // A line feed would become a part of the passphrase.
+      // Print no newline, because QEMU and libvirt would take it as part of the passphrase.
       spec().commandLine().getOut().append(TextSanitizer.printable(passphrase)).flush();
     }
   }

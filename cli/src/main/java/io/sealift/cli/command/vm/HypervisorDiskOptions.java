@@ -15,7 +15,7 @@ import java.util.UUID;
  */
 record HypervisorDiskOptions(
     Path file, UUID diskId, boolean isLinked, Optional<String> keyCommand) {
-  /** Commands that give libvirt the passphrase. It keeps an ephemeral secret only in memory. */
+  /** Returns the shell commands that store the disk's passphrase as an ephemeral libvirt secret, which stays in memory only. */
   List<String> libvirtSecret() {
     return keyCommand
         .map(
@@ -36,13 +36,13 @@ record HypervisorDiskOptions(
       settings.add("source/encryption/secret/@uuid=" + diskId);
     }
     if (isLinked) {
-      // libvirt drops the backing file's reconnect-delay, so pause the guest on I/O errors instead.
+      // Pause the VM on I/O errors, so that it survives a restart of the image server. QEMU's NBD option reconnect-delay would do that, but libvirt drops it.
       settings.add("driver/@error_policy=stop");
       settings.add("driver/@rerror_policy=stop");
     }
     StringBuilder disk =
         new StringBuilder("path=" + file.toString().replaceAll("[,'\"\\\\]", "\\\\$0"));
-    // For an existing file, virt-install ignores format=, and may take the file as raw.
+    // Set driver.type explicitly: for an existing file, virt-install ignores format=, and may take the file as raw.
     disk.append(",driver.name=qemu,driver.type=qcow2,bus=virtio");
     for (int i = 0; i < settings.size(); i++) {
       disk.append(",xpath%d.set=./%s".formatted(i + 1, settings.get(i)));

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a disk to {@code qemu-img}, and notes the progress and the reason of a failed read.
+ * Copies a region's disk into a local file by serving it to {@code qemu-img} over NBD. Tracks the progress, and keeps the first read error for the error message.
  * Thread-safe.
  */
 final class RemoteDiskCopier implements FileDisk.SparseFile {

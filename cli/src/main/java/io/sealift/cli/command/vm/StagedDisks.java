@@ -20,8 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The files and holds of one {@code disk create}. Unless all disks were published, {@link #close}
- * removes them again. It never replaces a file. Confined to one thread.
+ * Tracks the files and holds that one {@code disk create} has created. {@link #close} removes them unless all disks were completed. It never replaces a file. Confined to one thread.
  */
 final class StagedDisks implements AutoCloseable {
   private final DiskHolds holds;
@@ -36,12 +35,12 @@ final class StagedDisks implements AutoCloseable {
     this.notes = notes;
   }
 
-  /** The file that has a disk's data until it is complete. */
+  /** Returns the temporary file into which a disk is written before it gets its final name. */
   static Path unfinished(Path disk) {
     return SidecarFile.of(disk, ".creating");
   }
 
-  /** Refuses a name that is taken, and creates its unfinished file. */
+  /** Reserves a disk's path by creating its temporary file. Fails if the disk, its key file or the temporary file exists. */
   void reserve(Path disk) throws IOException, CommandFailure {
     if (!Files.isDirectory(Directories.of(disk))) {
       throw CommandFailure.notFound("--output: no such directory: " + Directories.of(disk));
@@ -75,7 +74,7 @@ final class StagedDisks implements AutoCloseable {
 
   /**
    * Publishes the written disks under their final names. Key files are written first, so a crash
-   * leaves no disk or hold without one.
+   * leaves no disk or hold without a key file.
    */
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {
@@ -114,8 +113,7 @@ final class StagedDisks implements AutoCloseable {
     }
     try {
       for (VmDiskFile disk : held) {
-        // Add the hold again before removing it. The engine decides in order, so an earlier request
-        // in flight cannot recreate the hold.
+        // Repeat the idempotent add request before removing the hold. The engine handles requests in order, so a delayed first request cannot recreate the hold afterwards.
         holds.remove(disk.content().imageId().value(), holds.add(disk).holdId());
       }
     } catch (IOException | InterruptedException e) {

@@ -30,9 +30,9 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A VM's disk, and the content of its key file. That file has no secret.
+ * A VM's qcow2 file, and the metadata in its sidecar file {@code FILE.key}. The sidecar file is not secret, because it holds the passphrase only in encrypted form.
  *
- * @param path as the user named it
+ * @param path the qcow2 file's path as the user typed it
  */
 record VmDiskFile(Path path, KeyFile content) {
 
@@ -44,7 +44,7 @@ record VmDiskFile(Path path, KeyFile content) {
    *
    * @param diskId also the UUID of the disk's secret in libvirt
    * @param image the version, as {@code web:7}
-   * @param digest of a linked disk's backing file
+   * @param digest the disk digest of the backing file; empty unless the disk is linked
    * @param wrapped the wrapped passphrase, as the site gave it; empty for a plain disk
    */
   record KeyFile(
@@ -55,7 +55,7 @@ record VmDiskFile(Path path, KeyFile content) {
       Optional<DiskDigest> digest,
       Optional<DiskKey> wrapped) {}
 
-  /** The file of a VM's disk with this number, beside its system disk {@code NAME.qcow2}. */
+  /** Returns the path of a VM's disk {@code number}: {@code NAME.qcow2} for the system disk (0), then {@code NAME-disk1.qcow2}, and so on. */
   static Path pathOf(Path system, int number) {
     return Path.of(
         ImageNames.diskName(system.toString().replaceFirst("\\.qcow2$", ""), number) + ".qcow2");
@@ -85,7 +85,7 @@ record VmDiskFile(Path path, KeyFile content) {
     }
   }
 
-  /** Returns false if the key file exists already. */
+  /** Writes {@code FILE.key} next to the disk. Returns false if that file exists already. */
   boolean createKeyFile() throws IOException {
     return AtomicFile.create(
         keyFileOf(path),
@@ -93,7 +93,7 @@ record VmDiskFile(Path path, KeyFile content) {
         PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
   }
 
-  /** Replaces the key file in one step, so that it names another copy of the image. */
+  /** Atomically rewrites {@code FILE.key} to refer to {@code image}, which is another copy of the same version. */
   VmDiskFile moveTo(ImageJson image) throws IOException {
     KeyFile moved =
         new KeyFile(
@@ -116,7 +116,7 @@ record VmDiskFile(Path path, KeyFile content) {
 
   /** Whether the disk has a backing file. It takes no lock, so a VM may run. */
   boolean isLinked() throws IOException, CommandFailure {
-    // The header begins with the magic number, the version and the offset of the backing file's
+    // The qcow2 header begins with the magic number, the version and the offset of the backing file's
     // name.
     int length = 2 * Long.BYTES;
     try (InputStream input = SymlinkSafeFile.newInputStream(path)) {

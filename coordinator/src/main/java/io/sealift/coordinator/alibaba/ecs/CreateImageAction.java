@@ -134,7 +134,7 @@ record CreateImageAction(EcsServices services) {
           "InvalidParameter",
           "SnapshotId must be the system disk of DiskDeviceMapping, or be left out.");
     }
-    // Disks without a device fill the gaps between the others.
+    // Insert each data disk that has a device name at its index (/dev/xvdb is first). Disks without a device name take the remaining places.
     dataByDevice.forEach((device, id) -> data.add(Math.min(dataIndex(device), data.size()), id));
     system.addAll(data);
     return system;
@@ -144,7 +144,7 @@ record CreateImageAction(EcsServices services) {
     return Math.max(0, device.charAt(device.length() - 1) - 'b');
   }
 
-  // A disk is as large as its snapshot. The rules refuse a missing snapshot later.
+  // Refuses a requested disk size that differs from the snapshot's size. An unknown snapshot passes here, because the engine refuses it later.
   private void requireSize(RpcCall call, String snapshotId, String gibibytes) {
     Optional<String> own =
         services

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The services that the ECS actions use. */
+/** The dependencies and helper methods that the handlers of the Alibaba Cloud ECS API share. */
 public record EcsServices(
     ClusterView view,
     ProgressAggregator progress,
@@ -49,9 +49,9 @@ public record EcsServices(
   }
 
   /**
-   * Returns the result of a dry run. As documented, this is an error even if the request is valid.
+   * Returns the result of a dry run. As in Alibaba Cloud's API, this is an error even if the request is valid.
    *
-   * @param check applies the rules; throws if they refuse the request
+   * @param check validates the request against the cluster state, and throws if it is invalid
    */
   RpcException dryRun(Consumer<ClusterState> check) {
     view.visit(check);
@@ -82,8 +82,7 @@ public record EcsServices(
   }
 
   /**
-   * Returns the region that the request names. The status for an unknown region differs between
-   * actions.
+   * Returns the region that the request names. An unknown region is refused with the HTTP status {@code status}, which differs between ECS actions.
    */
   RegionId region(RpcParameters parameters, int status) {
     return region(

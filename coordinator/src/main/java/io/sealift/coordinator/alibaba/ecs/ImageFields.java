@@ -139,8 +139,7 @@ record ImageFields(ClusterState state, ProgressAggregator progress, AccountId vi
   }
 
   /**
-   * Converts an account to a number, because the interface requires a number and clients cannot
-   * read a name. An account always gets the same number.
+   * Converts an account to a number, because the ECS API's owner id is numeric, and its clients cannot parse an account name. An account always gets the same number.
    */
   static long accountNumber(AccountId account) {
     UUID hash = UUID.nameUUIDFromBytes(account.value().getBytes(UTF_8));

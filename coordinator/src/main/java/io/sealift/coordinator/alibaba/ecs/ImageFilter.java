@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects images for {@code DescribeImages}. The index already lists images by relation and status.
- * Only the other conditions need a test of each image.
+ * Selects images for {@code DescribeImages}. {@link ImageIndex} filters by ownership (own or shared) and status. All other conditions are tested on each image.
  */
 final class ImageFilter {
   private static final Set<String> OWNERS = Set.of("system", "self", "others", "marketplace");
@@ -37,7 +36,7 @@ final class ImageFilter {
   private final Set<ImageStatus> statuses = EnumSet.allOf(ImageStatus.class);
   private final SearchConditions<Image> tests = new SearchConditions<>();
 
-  /** The name or family that is searched without naming an owner. */
+  /** The requested {@code ImageFamily} or {@code ImageName}, if the request has no {@code ImageOwnerAlias}. */
   private Optional<String> bareName = Optional.empty();
 
   private ImageFilter(AccountId viewer, RegionId region, List<String> ids) {
@@ -59,7 +58,7 @@ final class ImageFilter {
 
   /**
    * Returns the matching images as the viewer sees them, newest first. The result may be a live
-   * view of the index, so it must not be used outside the view's read lock.
+   * view of the index, so it must not be used outside the cluster state's read lock.
    */
   List<Image> images(ClusterState state) {
     List<Image> candidates =
@@ -76,8 +75,7 @@ final class ImageFilter {
   }
 
   /**
-   * Skips shared images if the viewer has an image of this name. Anybody can share an image, and
-   * could otherwise slip it into the result.
+   * Chooses whether to search the caller's own images, shared images or both. If one of the caller's images matches the searched name, shared images are excluded. Otherwise an attacker could get an image into the result by sharing it under that name.
    */
   private Set<Relation> searched(ClusterState state) {
     return bareName
@@ -203,7 +201,7 @@ final class ImageFilter {
           if (!value.equals("supported") && !value.equals("unsupported")) {
             throw notFound("InvalidFilterValue");
           }
-          // This service has no instances, so it supports no changes of running instances.
+          // No image supports changing CPUs or memory online, because Sealift runs no VM instances.
           tests.noneIf(value.equals("supported"));
         }
         default ->

@@ -37,7 +37,7 @@ record RegionActions(EcsServices services) {
             "disk",
             "reservedinstance",
             "scu");
-    // This service charges nothing, so all regions are available for every charge type.
+    // Validate the charge type, but do not filter by it, because Sealift has no billing.
     call.parameters()
         .oneOf(
             "InstanceChargeType",

@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** The conditions of a search that no index answers. An item must meet all of them. */
+/** The filters of an image or snapshot search that have no index, and so are tested on each item. An item must meet all of them. */
 final class SearchConditions<T> {
   /** Compares an item with the value of a parameter. */
   interface ItemPredicate<T, V> {
@@ -27,14 +27,14 @@ final class SearchConditions<T> {
     given.ifPresent(wanted -> tests.add((state, item) -> test.passes(state, item, wanted)));
   }
 
-  /** Lets no item pass if the request asks for something that this service never has. */
+  /** Makes the search match nothing if {@code isAsked}. Used for filters on ECS features that Sealift lacks. */
   void noneIf(boolean isAsked) {
     if (isAsked) {
       tests.add((state, item) -> false);
     }
   }
 
-  /** Adds a {@code Filter} for the creation time. Returns false if it has another key. */
+  /** Adds a condition for a {@code Filter.N} parameter with the key {@code CreationStartTime} or {@code CreationEndTime}. Returns false for any other key. */
   boolean addTime(RpcParameters filter, Function<T, Instant> createdAt) {
     String key = filter.text("Key").orElse("");
     String value = filter.text("Value").orElse("");
@@ -48,7 +48,7 @@ final class SearchConditions<T> {
     return true;
   }
 
-  /** Adds the tags of a search. An empty value matches every value. */
+  /** Requires items to have all tags in the request's {@code Tag.N} parameters. An empty value matches every value. */
   void addTags(RpcParameters given, BiFunction<ClusterState, T, Map<String, String>> tagsOf) {
     Map<String, String> tags = EcsServices.wantedTags(given);
     if (!tags.isEmpty()) {

@@ -27,7 +27,7 @@ record SnapshotFields(ClusterState state, ProgressAggregator progress, Instant n
     return SnapshotFilter.imageOf(state, snapshot).isPresent() ? "image" : "none";
   }
 
-  /** The first snapshot of an image belongs to the system disk. */
+  /** Returns "data" if the snapshot is an image's second or later disk, and otherwise "system". */
   static String diskType(ClusterState state, Snapshot snapshot) {
     Optional<Image> image = SnapshotFilter.imageOf(state, snapshot);
     return image.isPresent() && image.get().snapshots().indexOf(snapshot.snapshotId()) > 0

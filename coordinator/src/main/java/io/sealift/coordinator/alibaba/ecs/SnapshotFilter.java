@@ -41,7 +41,7 @@ final class SnapshotFilter {
 
   /**
    * Returns the matching snapshots, newest first. The result may be a live view of the index, so it
-   * must not be used outside the view's read lock.
+   * must not be used outside the cluster state's read lock.
    */
   List<Snapshot> snapshots(ClusterState state) {
     List<Snapshot> candidates =

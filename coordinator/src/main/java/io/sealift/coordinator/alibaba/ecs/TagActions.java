@@ -38,7 +38,7 @@ record TagActions(EcsServices services) {
 
   /** One tag of one resource. */
   private record ResourceTag(String resourceId, String key, String value) {
-    // Tags are sorted by resource only, so every position gets the same time.
+    // Returns this tag's sort key for paging. Tags are ordered by resource id and tag key, so the time part is constant.
     PageToken place() {
       return new PageToken(Instant.EPOCH, resourceId + "/" + key);
     }
@@ -64,7 +64,7 @@ record TagActions(EcsServices services) {
     static TagQuery of(RegionId region, List<String> ids, RpcParameters given) {
       Map<String, String> tags = new LinkedHashMap<>(EcsServices.wantedTags(given));
       List<TagFilter> filters = TagFilter.of(given);
-      // As documented, a request may contain tags or filters, but not both.
+      // The ECS API allows either Tag or TagFilter parameters in a request, but not both.
       if (!tags.isEmpty() && !filters.isEmpty()) {
         throw RpcException.invalid("TagFilter");
       }
@@ -76,7 +76,7 @@ record TagActions(EcsServices services) {
       return new TagQuery(region, ids, tags, filters, group);
     }
 
-    /** Returns the named resources. Without ids, these are all of the account in the region. */
+    /** Looks up the resources with the query's ids. A query without ids gets {@code own}: all of the account's resources in the region. */
     <E> Stream<E> of(List<E> own, Function<String, Optional<E>> find) {
       return ids.isEmpty()
           ? own.stream()
@@ -101,7 +101,7 @@ record TagActions(EcsServices services) {
   }
 
   void addTo(ProductActions actions) {
-    // The error codes for missing parameters differ here, so the actions check them.
+    // No parameter is declared as required: the tag actions have special error codes for missing parameters, so their handlers check them.
     actions
         .change("TagResources", this::tag)
         .honoured("RegionId", "ResourceType", "ResourceId.N", "Tag.N.Key", "Tag.N.Value");
@@ -119,7 +119,7 @@ record TagActions(EcsServices services) {
             "TagFilter.N.TagKey",
             "TagFilter.N.TagValues.N",
             "NextToken");
-    // The older actions for a single resource.
+    // The ECS API's legacy tag actions, which take a single resource.
     actions
         .change("AddTags", this::tag)
         .honoured("RegionId", "ResourceType", "ResourceId", "Tag.N.Key", "Tag.N.Value");

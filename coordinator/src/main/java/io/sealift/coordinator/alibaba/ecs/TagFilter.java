@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One {@code TagFilter}. It contains a pattern for keys, or a key with patterns for its value. One
- * of the patterns must match the value.
+ * A {@code TagFilter.N} parameter of the ECS action {@code ListTagResources}. It is either a pattern for the tag's key, or an exact key with value patterns, of which one must match.
  *
  * <p>The pattern {@code text*} matches texts that start with {@code text}, and {@code *text*}
  * matches texts that contain it. Any other pattern matches only the same text.

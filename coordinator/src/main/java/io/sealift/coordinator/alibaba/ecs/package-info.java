@@ -1,6 +1,5 @@
 /**
- * The actions of the ECS interface 2014-05-26 that copying images needs. Contains neither the
- * protocol nor the rules, which belong to the engine.
+ * The part of Alibaba Cloud's Elastic Compute Service (ECS) API, version 2014-05-26, that is needed to copy images. The wire protocol is in {@code alibaba.rpc}, and the engine decides all changes.
  */
 @NullMarked
 package io.sealift.coordinator.alibaba.ecs;

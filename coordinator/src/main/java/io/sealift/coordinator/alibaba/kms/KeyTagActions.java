@@ -79,7 +79,7 @@ record KeyTagActions(KmsServices services) {
         throw RpcException.invalid(name);
       }
     }
-    // Checked now, because the tags are set only after the key was created.
+    // Validate the tags now: CreateKey sets them in a second step, when the key already exists.
     FieldRules.newTags("Tags", tags);
     return tags;
   }

@@ -28,14 +28,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that the KMS actions use.
+ * The dependencies and helper methods that the handlers of the Alibaba Cloud KMS API share.
  *
  * @param defaultRegion the region of requests that name none
  */
 public record KmsServices(
     ClusterView view, CompletionWaiter operations, Optional<RegionId> defaultRegion) {
 
-  /** The actions that encrypt or decrypt a caller's data. */
+  /** The KMS actions that encrypt or decrypt a caller's data. Sealift refuses them all. */
   private static final List<String> DATA_ACTIONS =
       List.of(
           "Encrypt",
@@ -66,9 +66,7 @@ public record KmsServices(
   private static final String HOST_PREFIX = "kms.";
 
   /**
-   * Returns the region of a request. The interface is regional and has no parameter for the region,
-   * so the host name contains it. If all regions share one address, clients can add a {@code
-   * RegionId} instead, or the service has a default region.
+   * Returns the region of a KMS request: its {@code RegionId} parameter, else the region in its host name ({@code kms.REGION}, as at Alibaba Cloud), else the default region or the cluster's only region.
    */
   RegionId region(RpcCall call) {
     return namedRegion(call)

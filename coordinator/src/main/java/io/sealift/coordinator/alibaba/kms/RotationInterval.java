@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The rotation interval of a key in the format of {@code RotationInterval}, for example {@code
+ * Parses and formats the KMS parameter for the time between automatic key rotations, for example {@code
  * 365d}.
  */
 final class RotationInterval {
@@ -53,7 +53,7 @@ final class RotationInterval {
   }
 
   /**
-   * Saves the request's text of the interval, if the key would show another one. Returns the key's
+   * Stores the client's spelling of the rotation interval (such as {@code 365d}) with the key, so that later responses repeat it. Does nothing if they already would. Returns the key's
    * id.
    */
   static CompletionStage<String> keepText(KmsServices services, RpcCall call, String keyId) {

@@ -1,6 +1,5 @@
 /**
- * The actions of the KMS interface 2016-01-20. Contains no protocol and no keys: keys never leave
- * the agents of their region.
+ * The actions of Alibaba Cloud's Key Management Service (KMS) API, version 2016-01-20. They handle only metadata, because key material never leaves the agents of its region.
  */
 @NullMarked
 package io.sealift.coordinator.alibaba.kms;

@@ -18,12 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The only supported template, {@code copy-images}, and its parameters. */
+/** Converts the parameters of {@code copy-images} into a copy request. It is the only template of Alibaba Cloud's Resource Orchestration Service (ROS) that Sealift supports. */
 final class CopyImagesTemplate {
   private static final String ID = "copy-images";
 
-  // Enough for 64 destinations and 20 tags. The journal keeps the parameters as the client sent
-  // them, and every coordinator has them in memory.
+  // The limit for all parameter values together, in characters; enough for 64 destinations and 20 tags. It is needed because the journal and every coordinator's memory keep the values.
   private static final int MAX_PARAMETERS = 32_768;
 
   private static final Set<String> PARAMETERS =
@@ -73,8 +72,7 @@ final class CopyImagesTemplate {
   }
 
   /**
-   * Refuses parameters that run the copies in batches, because only the regions' queues decide when
-   * copies start.
+   * Refuses a {@code Parallelism} below the number of copies. Sealift cannot honour such a limit, because each region's queue decides when its copy starts.
    */
   private static void requireNoTurns(RpcParameters given, int copies) {
     int most = given.number("Parallelism", 0, Integer.MAX_VALUE).orElse(0);

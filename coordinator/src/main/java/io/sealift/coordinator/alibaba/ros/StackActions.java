@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Creates, shows and deletes stacks. Each stack copies one image to several regions. */
+/** The API actions that create, show and delete stacks of Alibaba Cloud's Resource Orchestration Service (ROS). In Sealift, a stack is a job that copies one image to several regions. */
 public record StackActions(EcsServices services) {
   private static final Comparator<Stack> NEWEST_FIRST =
       Comparator.comparing(Stack::createdAt).reversed().thenComparing(Stack::stackId);
@@ -88,7 +88,7 @@ public record StackActions(EcsServices services) {
         .unsupported("RetainResources.N", "RamRoleName", "DeleteOptions.N");
   }
 
-  /** Adds the further actions that Terraform calls. */
+  /** Registers the ROS API's update, policy, template and tag actions, which Terraform calls. */
   private void addUpdates(ProductActions actions) {
     actions
         .change("UpdateStack", this::update)
@@ -132,7 +132,7 @@ public record StackActions(EcsServices services) {
         .put("TemplateBody", stack.template().orElse(TemplateValidator.SHORTEST));
   }
 
-  /** Returns an empty policy, because stacks have none. */
+  /** Answers {@code GetStackPolicy} with an empty policy, because Sealift does not support policies. */
   private ResponseFields policy(RpcCall call) {
     Stack unused = services.read(state -> stack(state, call));
     return new ResponseFields().put("StackPolicyBody", "");
@@ -147,7 +147,7 @@ public record StackActions(EcsServices services) {
   }
 
   private CompletionStage<ResponseFields> delete(RpcCall call) {
-    // All copies are deleted at the same time, so every valid number is accepted.
+    // Validate Parallelism, but ignore its value: all copied images are deleted at once.
     call.parameters().number("Parallelism", 0, Integer.MAX_VALUE);
     boolean retain = call.parameters().flag("RetainAllResources").orElse(false);
     DeleteStack command =

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Converts a stack and its job to the response fields of the ROS API. */
+/** Converts a {@link Stack} and its copy job to the response fields of Alibaba Cloud's Resource Orchestration Service (ROS). */
 record StackFields(ClusterState state) {
   static final String RESOURCE_TYPE = "ALIYUN::ECS::CopyImage";
   private static final DateTimeFormatter TIME =
@@ -69,8 +69,7 @@ record StackFields(ClusterState state) {
   }
 
   /**
-   * Prefers a copy that failed by itself, because its reason says more than that of a copy that was
-   * cancelled afterwards.
+   * Returns the failure message of one of the {@link Stack}'s copies. A failed copy is preferred over a cancelled copy, because its message names the cause.
    */
   private Optional<String> firstFailure(Stack stack) {
     return targets(stack).stream()
@@ -122,7 +121,7 @@ record StackFields(ClusterState state) {
     return job(stack).sourceImage().map(ImageId::value).orElse("");
   }
 
-  /** Returns the outputs: the source image, and the copies that exist. */
+  /** Returns the {@code Outputs} of a {@code GetStack} response: the ids of the source image and of its existing copies. */
   Stream<ResponseFields> outputs(Stack stack) {
     List<String> copies =
         targets(stack).stream()

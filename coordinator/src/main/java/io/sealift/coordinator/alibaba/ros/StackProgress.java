@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The progress of a stack's copies, as their agents report it.
+ * Builds the {@code ResourceProgress} field of a {@code GetStack} response from the progress of the image copies that an Alibaba Cloud ROS template has started.
  *
- * @param targets the targets of the stack, in its order; not empty
+ * @param targets the targets of the copy job, in order; not empty
  */
 record StackProgress(
     ClusterState state, ProgressAggregator progress, Instant now, List<TargetCopy> targets) {

@@ -18,9 +18,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the body of a template, in JSON or YAML. Sealift does not execute it: the parameters of
- * {@link CopyImagesTemplate} decide everything. So a body may leave things out, but must not ask
- * for anything else. Thread-safe.
+ * Validates a client's Alibaba Cloud ROS template, in JSON or YAML. Sealift never executes templates, and always behaves like {@link CopyImagesTemplate}. So a template may omit parts of that built-in template, but must not add or change any. Thread-safe.
  */
 final class TemplateValidator {
   /**
@@ -29,7 +27,7 @@ final class TemplateValidator {
    */
   static final int MAX_BYTES = 32_768;
 
-  /** The minimal template body, returned for a stack that named its template by id. */
+  /** The minimal template body. {@code GetTemplate} returns it if the client has sent a {@code TemplateId} instead of a body. */
   static final String SHORTEST =
       """
       {"ROSTemplateFormatVersion":"2015-09-01","Resources":{"CopyImage":{"Type":"%s"}}}\
@@ -38,7 +36,7 @@ final class TemplateValidator {
 
   private static final String COUNT = "{\"Fn::Length\":{\"Ref\":\"Destinations\"}}";
 
-  /** Uses the same limits as JSON, because deep nesting takes much processor time. */
+  /** The YAML parser. It has the JSON parser's size and depth limits, because deeply nested input costs much CPU time. */
   private static final ObjectMapper YAML =
       YAMLMapper.builder(
               YAMLFactory.builder()
@@ -51,7 +49,8 @@ final class TemplateValidator {
 
   private TemplateValidator() {}
 
-  /** Throws an {@link RpcException} that names the first part that would have no effect. */
+  /** Validates a template body.
+ * @throws RpcException if the body is malformed or too long, or has an element that Sealift would ignore */
   static void check(String body) {
     if (body.getBytes(UTF_8).length > MAX_BYTES) {
       throw invalid("must have at most %d bytes".formatted(MAX_BYTES));
@@ -93,7 +92,7 @@ final class TemplateValidator {
     }
   }
 
-  /** Returns the expression that takes a property from the parameters. */
+  /** Returns the only template expression that is accepted for a resource property: the JSON that reads the property's value from the template's parameters. */
   private static String honouredValue(String property) {
     return switch (property) {
       case "ImageId", "DestinationImageName", "DestinationDescription", "ResourceGroupId", "Tag" ->

@@ -1,6 +1,5 @@
 /**
- * The ROS interface, only for stacks that copy one image to several regions. The rules for copies
- * are elsewhere.
+ * A subset of Alibaba Cloud's Resource Orchestration Service (ROS), which creates a group of resources (a stack) from a template, like AWS CloudFormation. Sealift supports only stacks that copy one image to several regions.
  */
 @NullMarked
 package io.sealift.coordinator.alibaba.ros;

@@ -16,15 +16,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares an action and how it handles each parameter. A request with an undeclared parameter is
+ * Declares an action (operation) of an Alibaba Cloud API, and how it handles each parameter. A request with an undeclared parameter is
  * refused, so no parameter is ignored silently. The exception is {@code RegionId}, which some
  * clients add to every request.
  */
 public final class ActionSpec {
-  /** The note on the owner parameters, which old clients send with every request. */
+  /** The remark in the generated API reference for {@code OwnerId} and similar ignored parameters, which old clients send with every request. */
   static final String LEGACY = "legacy";
 
-  /** The note on parameters that Alibaba Cloud does not have. */
+  /** The remark in the generated API reference for parameters that Alibaba Cloud does not have. */
   static final String ADDED = "added";
 
   static final int BODY_BYTES = 64 << 10;
@@ -70,7 +70,7 @@ public final class ActionSpec {
       ignored(legacy, LEGACY);
     }
     if (product == AlibabaProduct.KMS) {
-      honoured("RegionId"); // KMS is regional, but the host name may contain the region.
+      honoured("RegionId"); // Optional, because the host name may contain the region instead.
       forbiddenAs("Forbidden.NoPermission", "This operation is forbidden by permission system.");
     }
   }
@@ -82,7 +82,7 @@ public final class ActionSpec {
     return this;
   }
 
-  /** Adds optional parameters that work as documented. */
+  /** Adds optional parameters that work as Alibaba Cloud documents them. */
   public ActionSpec honoured(String... names) {
     for (String each : names) {
       add(new ParameterRule(each, new Honoured(Optionality.OPTIONAL), ""));
@@ -121,8 +121,7 @@ public final class ActionSpec {
   }
 
   /**
-   * Returns what a request changes if it is sent a second time. A token that the action honours is
-   * remembered, so the second request changes nothing.
+   * Returns whether replaying the request would change anything. A replay is harmless if the action only reads, or if the request has an idempotency token ({@code ClientToken}) that the action supports.
    */
   ReplayEffect effectOfRepeating(RpcParameters parameters) {
     @Nullable ParameterRule token = rules.get(TOKEN);
@@ -133,13 +132,13 @@ public final class ActionSpec {
     return access == Access.LOOK || isRemembered ? ReplayEffect.NONE : ReplayEffect.SOME;
   }
 
-  /** Raises the body limit for one parameter with a text of up to this many bytes. */
+  /** Raises the size limit of the request body, to make room for a parameter value of up to {@code bytes} bytes. */
   public ActionSpec withLongText(int bytes) {
     maxBodyBytes = BODY_BYTES + ESCAPE_BYTES * bytes;
     return this;
   }
 
-  /** Sets the error for callers without permission, spelled as documented. */
+  /** Sets the error for callers without permission. Pass Alibaba Cloud's exact code and message. */
   public ActionSpec forbiddenAs(String code, String message) {
     forbidden = new RpcException(403, code, message);
     return this;
@@ -149,7 +148,7 @@ public final class ActionSpec {
     return forbidden;
   }
 
-  /** Adds the tags of ECS, which clients spell in two ways. */
+  /** Adds the ECS tag parameters {@code Tag.N.Key} and {@code Tag.N.Value}, and their lower-case variants. */
   public ActionSpec tagged() {
     return honoured("Tag.N.Key", "Tag.N.Value", "Tag.N.key", "Tag.N.value");
   }
@@ -183,13 +182,13 @@ public final class ActionSpec {
     String form = INDEX.matcher(given).replaceAll(".N");
     @Nullable ParameterRule rule = rules.get(form);
     if (rule == null && form.equals("RegionId")) {
-      return; // Some clients add it to every request.
+      return; // Some clients add RegionId to every request, so always accept it.
     }
     if (rule == null) {
       throw new RpcException(
           400, "UnsupportedParameter", NOT_SUPPORTED.formatted(RpcParameters.printable(given)));
     }
-    // Clients send an empty value for a parameter that is not given.
+    // Refuse the parameter only if it has a value, because clients send unset parameters as empty.
     if (rule.treatment() instanceof Refused refused && parameters.text(given).isPresent()) {
       throw new RpcException(refused.status(), refused.code(), refused.message());
     }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 final class BodyLimits {
   private static final int LONG_BODIES = 16;
-  // Clients of the newer protocol send the action in a header, those of the older one in the query.
+  // Finds the action in the query string, where clients with the legacy signature send it. Other clients use a header.
   private static final Pattern ACTION = Pattern.compile("(?:^|&)Action=([A-Za-z]{1,64})(?:&|$)");
 
   private final RpcActionRegistry actions;
@@ -38,7 +38,7 @@ final class BodyLimits {
     return matcher.find() ? matcher.group(1) : "";
   }
 
-  /** The limit for one request. Confined to its event loop. */
+  /** The body size limit of one request. Confined to its event loop. */
   final class RequestLimit {
     private final HttpServerRequest request;
     private final int maxBytes;
@@ -70,7 +70,7 @@ final class BodyLimits {
       }
     }
 
-    // Runs when the response was sent or the connection was closed, whichever happens first.
+    // Releases this request's permit for a long body once the response is sent or the connection closes.
     private void releaseAtEnd() {
       AtomicBoolean isHeld = new AtomicBoolean(true);
       Handler<Void> release =

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documented errors of the interfaces, by action and reason. The table is the resource {@code
+ * Maps Sealift's refusals to the error codes and messages that Alibaba Cloud documents for each action. The table is the resource {@code
  * documented-errors.txt}. Safe for use by many threads.
  */
 public final class DocumentedErrors {
@@ -34,8 +34,7 @@ public final class DocumentedErrors {
 
   public static RpcException of(AlibabaProduct product, String action, Refusal refusal) {
     if (refusal.field().endsWith(".baseId")) {
-      // Not the documented errors about an image or a snapshot, because those would blame the
-      // source.
+      // Report a bad base image as an invalid parameter. Clients would take Alibaba Cloud's usual image and snapshot errors to be about the copy's source.
       String parameter = action.equals("CopySnapshot") ? "BaseSnapshotId" : "BaseImageId";
       String text =
           refusal.reason() == RefusalReason.INVALID

@@ -59,10 +59,10 @@ public final class Paging {
 
   /**
    * Returns at most {@code most} items after {@code NextToken}. This works even if the last item of
-   * the previous part was deleted.
+   * the previous page was deleted.
    *
    * @param scope identifies the list; tokens of other lists are refused
-   * @param all the complete list, sorted by position
+   * @param all the complete list, sorted by the key that {@code place} returns
    * @throws RpcException with {@code InvalidParameter} if the token is not one of this list
    */
   public static <T> Page<T> byToken(

@@ -5,19 +5,18 @@ import java.util.Set;
 /**
  * How an action handles one parameter.
  *
- * @param name as documented; {@code N} means a number from 1
+ * @param name the parameter's name in Alibaba Cloud's API; {@code N} is a list index from 1, as in {@code Tag.N.Key}
  * @param note a remark for the reference page
  */
 public record ParameterRule(String name, Treatment treatment, String note) {
   /** Whether an action honours, ignores or refuses a parameter. */
   public sealed interface Treatment {}
 
-  /** The parameter works as documented. */
+  /** The parameter works as Alibaba Cloud documents it. */
   public record Honoured(Optionality need) implements Treatment {}
 
   /**
-   * The parameter changes nothing, because the reference says so or because there is nothing to
-   * change.
+   * The parameter is accepted but has no effect, because Alibaba Cloud ignores it too, or because it does not apply to Sealift.
    *
    * @param words the accepted values; empty if every value is accepted
    */

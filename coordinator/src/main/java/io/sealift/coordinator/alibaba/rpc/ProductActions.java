@@ -5,8 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Adds the actions of one interface. Each method returns the new action's declaration, to add its
- * parameters.
+ * Registers the actions of one Alibaba Cloud API (ECS, KMS or ROS). Each method returns the new {@link ActionSpec}, on which the caller declares the parameters.
  */
 public record ProductActions(RpcActionRegistry all, AlibabaProduct product) {
   /** Adds an action that only reads, and answers at once. */

@@ -16,7 +16,7 @@ public final class RpcActionRegistry {
     return spec;
   }
 
-  /** Answers an action that Sealift lacks with this message, regardless of its parameters. */
+  /** Registers an unsupported action. Every request for it fails with this message. */
   public void refuse(AlibabaProduct product, String name, String message) {
     refusals.put(key(product, name), message);
   }
@@ -33,7 +33,7 @@ public final class RpcActionRegistry {
   }
 
   /**
-   * Returns the body limit for an action, in bytes. If several interfaces have an action of this
+   * Returns the body limit for an action, in bytes. If several APIs (ECS, KMS, ROS) have an action of this
    * name, the highest limit applies.
    */
   int maxBodyBytes(String name) {
@@ -44,7 +44,7 @@ public final class RpcActionRegistry {
         .orElse(ActionSpec.BODY_BYTES);
   }
 
-  /** Returns all actions, sorted by interface and name. */
+  /** Returns all actions, sorted by API (ECS, KMS, ROS) and name. */
   public Collection<ActionSpec> all() {
     return Collections.unmodifiableCollection(actions.values());
   }

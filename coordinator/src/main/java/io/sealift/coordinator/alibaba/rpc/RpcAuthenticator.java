@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Authenticates the sender of a request by either of the two signatures. */
+/** Authenticates the sender of a request by its Alibaba Cloud signature: ACS3-HMAC-SHA256 in the headers, or the legacy HMAC-SHA1 in the parameters. */
 public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolicy oldSignature) {
-  /** The parameters of the older protocol that are common to all actions. */
+  /** The protocol parameters that a request with the legacy HMAC-SHA1 signature has in addition to its action's parameters. */
   static final Set<String> COMMON =
       Set.of(
           "Action",
@@ -100,7 +100,7 @@ public record RpcAuthenticator(Authenticator authenticator, LegacySignaturePolic
     }
   }
 
-  /** Adds the signed text to the error for a wrong signature. Clients compare it with their own. */
+  /** Runs a signature check. If the signature is wrong, adds the server's string to sign to the error, so that clients can compare it with the string that they signed. */
   private static Authentication explained(
       Supplier<Authentication> check, Supplier<String> stringToSign) {
     try {

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * An authenticated request with valid parameters.
  *
  * @param trace the trace that the request belongs to
- * @param parameters without those of the signature
+ * @param parameters the action's parameters, without protocol parameters such as {@code Signature}
  * @param host the host name that the client used
  */
 public record RpcCall(

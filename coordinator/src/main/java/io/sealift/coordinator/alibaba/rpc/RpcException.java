@@ -3,13 +3,13 @@ package io.sealift.coordinator.alibaba.rpc;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 
-/** Refuses a request with a documented code. */
+/** Refuses a request with an HTTP status and an error code of Alibaba Cloud's API. */
 public final class RpcException extends RefusedException {
   private final int status;
   private final String code;
   private final String reason;
 
-  /** Creates a refusal. The code is spelled as documented, including misspellings. */
+  /** Creates a refusal. The code is spelled as Alibaba Cloud documents it, including misspellings. */
   public RpcException(int status, String code, String message) {
     super(RefusalReason.INVALID, "", message);
     this.status = status;

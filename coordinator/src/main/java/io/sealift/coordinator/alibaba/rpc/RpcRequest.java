@@ -27,7 +27,7 @@ record RpcRequest(
     String host, SignedRequest head, List<Map.Entry<String, String>> form, Buffer body) {
   private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:\\[\\]-]{1,255}");
 
-  /** Used for a request that could not be parsed. Its errors are in JSON. */
+  /** A placeholder for building the error response to a request that could not be parsed. It selects JSON. */
   static final RpcRequest UNKNOWN =
       new RpcRequest(
           "unknown",
@@ -37,7 +37,7 @@ record RpcRequest(
 
   static RpcRequest of(HttpExchange exchange, RequestHead head, Buffer body) {
     if (body.length() > 0) {
-      // A chunked body announces no length, so its format can be checked only now.
+      // Check the content type here, too: with chunked encoding, the headers did not show whether there is a body.
       RequestHead.requireFormat(exchange, BodyFormat.FORM);
     }
     String host = head.signed().headers().getOrDefault("host", "");
@@ -59,7 +59,7 @@ record RpcRequest(
     return head.headers().getOrDefault(name, "");
   }
 
-  /** Returns a parameter before it is checked. */
+  /** Returns the raw, unvalidated value of a query or form parameter. */
   Optional<String> parameter(String name) {
     return pairs().stream()
         .filter(pair -> pair.getKey().equals(name))
@@ -71,7 +71,7 @@ record RpcRequest(
     return !header("authorization").isEmpty();
   }
 
-  /** Returns the action. It is in the headers if the signature is there. */
+  /** Returns the action's name: from {@code x-acs-action} if the request is signed in its headers, and otherwise from the {@code Action} parameter. */
   String action() {
     return isHeaderSigned() ? header("x-acs-action") : parameter("Action").orElse("");
   }
@@ -86,14 +86,13 @@ record RpcRequest(
     return isHeaderSigned() ? header("x-acs-version") : parameter("Version").orElse("");
   }
 
-  /** Returns the interface that determines the format of errors. */
+  /** Returns the Alibaba Cloud API that the request's version selects, for formatting errors. Defaults to ECS. */
   AlibabaProduct product() {
     return AlibabaProduct.ofVersion(version()).orElse(AlibabaProduct.ECS);
   }
 
   /**
-   * Returns the format of the response. The default is JSON in the newer protocol and XML in the
-   * older one.
+   * Returns the format of the response. The default is JSON for a request that is signed in its headers, and XML for one with the legacy signature.
    */
   Format format() {
     Optional<String> wanted = parameter("Format").map(text -> text.toUpperCase(Locale.ROOT));

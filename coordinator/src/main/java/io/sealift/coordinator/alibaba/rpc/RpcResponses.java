@@ -29,7 +29,7 @@ final class RpcResponses {
     return of(200, exchange, request.format(), action + "Response", whole);
   }
 
-  /** Converts a failure to the documented error. Logs the failure if it is a defect. */
+  /** Converts a failure to Alibaba Cloud's error response. Logs the failure if it indicates a bug in the server. */
   static ErrorResponse error(
       HttpExchange exchange, RpcRequest request, @Nullable Throwable failure) {
     RpcException error =
@@ -95,7 +95,7 @@ final class RpcResponses {
             });
   }
 
-  // XML 1.0 does not allow any other characters, not even escaped.
+  // Whether XML 1.0 allows this code point. Others are illegal even when escaped.
   private static boolean isXml(int c) {
     return c == '\t'
         || c == '\n'

@@ -23,10 +23,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the path {@code /}. An action never runs for a request without a valid signature.
+ * Serves the Alibaba Cloud APIs (ECS, KMS and ROS) at the path {@code /}. An action never runs for a request without a valid signature.
  *
- * <p>The older signature covers the body. So the server reads a body before it checks the
- * signature, but never more than the limit.
+ * <p>The legacy HMAC-SHA1 signature covers the body. So the server reads a body before it checks the
+ * signature, but never more than {@link BodyLimits} allows.
  */
 public final class RpcServer implements Handler<HttpServerRequest> {
   private static final Set<String> METHODS = Set.of("GET", "POST");

@@ -1,5 +1,5 @@
 /**
- * The wire protocol of Alibaba Cloud's RPC interfaces: both signatures, parameters, and responses
+ * The wire protocol of Alibaba Cloud's RPC interfaces: request signatures (ACS3-HMAC-SHA256 and the legacy HMAC-SHA1), parameters, and responses
  * in JSON or XML. Contains no actions.
  */
 @NullMarked

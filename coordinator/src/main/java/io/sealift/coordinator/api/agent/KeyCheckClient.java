@@ -24,11 +24,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks one of a region's agents to try a key. Each TLS connection trusts only the certificate that
+ * Asks one of a region's agents to test whether an encryption key is usable. Each TLS connection trusts only the certificate that
  * the agent announced. Safe for use by many threads.
  */
 public final class KeyCheckClient {
-  // The timeout is short, because a user waits for the plan that needs the answer.
+  // The timeout is short, because a user waits for the result of the dry run that checks the key.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration TICKET_VALIDITY = Duration.ofMinutes(1);
   private static final int MAX_ANSWER_BYTES = 1 << 20;
@@ -45,7 +45,7 @@ public final class KeyCheckClient {
   }
 
   /**
-   * Tries a key. The answer is empty if the key works, and otherwise the reason. The reason is
+   * Asks an agent of the region to test an encryption key. The result is empty if the key works, and otherwise the reason. The reason is
    * {@link FailureCode#NO_AGENT} if no agent answers within seconds.
    */
   public CompletionStage<Optional<FailureCode>> checkKey(

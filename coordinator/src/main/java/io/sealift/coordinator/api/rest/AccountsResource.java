@@ -182,7 +182,7 @@ public record AccountsResource(
     return view.read(state -> new AccountRules(state, call.account()).account(account)).accountId();
   }
 
-  /** Changes an access key. For a producer's key, the response also waits for Kafka's ACLs. */
+  /** Enables, disables or deletes an access key. For a Kafka producer's key, responds only after Kafka's ACLs are updated. */
   private CompletionStage<Response> change(
       RestCall call, ChangeAccessKey command, Function<String, Response> answer) {
     boolean produces =
@@ -200,7 +200,7 @@ public record AccountsResource(
     if (body.allow().isEmpty() && (body.regions().isPresent() || body.images().isPresent())) {
       throw RefusedException.invalid("allow", "is needed with regions or images");
     }
-    // A script's list that is empty by mistake must not mean "all".
+    // Refuse empty lists: a script that sends one by mistake must not get a key for all regions or images.
     if (Stream.of(body.regions(), body.images())
         .flatMap(Optional::stream)
         .anyMatch(List::isEmpty)) {

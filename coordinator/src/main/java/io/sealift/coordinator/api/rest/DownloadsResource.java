@@ -44,7 +44,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
         call.read(
             state -> {
               Image image = visible(state, call, id);
-              // Skip the check if a reported mismatch redirects the reader to another copy.
+              // Require a usable image only if this copy will be read. A caller who has reported wrong bytes is redirected to another copy.
               if (trusted(state, call, image).equals(image)) {
                 ImageUsabilityRules.require(state, image);
               }
@@ -55,8 +55,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns tickets as for a download, but also for a damaged image, and for the source of a
-   * running copy. Readers wait after the status 503.
+   * Returns a read ticket for each disk of an image. Unlike a download, this also works for a damaged image, and for a running copy, which is read from its source. After status 503, clients should wait and retry.
    */
   private CompletionStage<Response> readImage(RestCall call) {
     call.requireNoBody();
@@ -116,8 +115,7 @@ public record DownloadsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Returns the image's replacement if it has one, because linked disks still name the failed or
-   * lost copy.
+   * Returns the image with this id or, if that copy failed or was lost, the copy that replaced it. Linked disks keep using the old id.
    */
   private static Image current(ClusterState state, RestCall call, ImageId id) {
     Image image = visible(state, call, id);
@@ -143,7 +141,8 @@ public record DownloadsResource(TransferTicketIssuer offers) {
     return ReadSourceSelector.of(state, image, other -> mayRead(state, call, other));
   }
 
-  /** The tickets need the rights for the image, its usual source, and the copy that is read. */
+  /** Selects the copy to read, and returns its disks and the access rights on which their tickets depend. 
+ * @param usual the copy that is read unless the caller has reported wrong bytes from it */
   private TransferTicketIssuer.Downloads disks(
       ClusterState state, RestCall call, Image image, Image usual) {
     Image source = trusted(state, call, usual);

@@ -11,9 +11,9 @@ import java.util.List;
 @FunctionalInterface
 public interface DryRun {
   /**
-   * Checks the request. Runs inside a read of the view, so it must be fast.
+   * Checks the request. Runs under the cluster state's read lock, so it must be fast.
    *
-   * @return the targets; the request would be accepted, but not for those with a problem
+   * @return the plan for each target region, with the problem that would prevent its copy, if any
    * @throws RefusedException if the whole request would be refused
    */
   List<PlannedTarget> check(ClusterState state, AccountId account, CopyRequest request);

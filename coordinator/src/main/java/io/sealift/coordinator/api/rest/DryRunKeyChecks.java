@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tries the keys of a dry run, each in the region of its target, all at the same time. */
+/** For a dry run of a copy, asks the agents of all target regions in parallel whether the chosen encryption keys work. */
 public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
-  /** Asks one of a region's agents. The answer is empty if the key works, or else the reason. */
+  /** Asks one of a region's agents to test an encryption key. The answer is empty if the key works, or else the reason. */
   @FunctionalInterface
   public interface KeyChecker {
     CompletionStage<Optional<FailureCode>> ask(
@@ -27,8 +27,7 @@ public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
   }
 
   /**
-   * Returns the targets with the results. Does not try the key of a target that already has a
-   * problem.
+   * Tests each target's encryption key, and returns the targets with the results added. Skips targets that already have a problem or need no copy.
    */
   CompletionStage<List<PlannedTarget>> tried(
       AccountId account, TraceParent trace, List<PlannedTarget> targets) {
@@ -60,7 +59,7 @@ public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker agents) {
       return target.checked(KeyCheck.WORKS, Optional.empty());
     }
     if (refusal.get() == FailureCode.NO_AGENT || refusal.get() == FailureCode.NEEDS_UPGRADE) {
-      // Not a problem for the target, because a copy waits until an agent runs, or is upgraded.
+      // A missing or outdated agent is no error, because the real copy would wait for the agent.
       return target.checked(KeyCheck.UNANSWERED, Optional.empty());
     }
     return target.checked(

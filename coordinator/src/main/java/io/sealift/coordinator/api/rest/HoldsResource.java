@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** The holds by which linked disks keep their images. */
+/** The REST endpoints for holds, which protect an image from deletion while a linked disk needs it. */
 public final class HoldsResource {
   private static final String ID = "imageId";
   private static final Pattern DISK_ID =
@@ -26,7 +26,7 @@ public final class HoldsResource {
   }
 
   /**
-   * Keeps an own image from deletion and retention. Repeating the request returns the same hold.
+   * Adds a hold, which protects one of your images from deletion and retention. Repeating the request returns the same hold.
    */
   private CompletionStage<Response> addHold(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);

@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/images}. */
+/** The REST endpoints under {@code /v1/images}, which list, create, tag, verify, repair and delete images. */
 public record ImagesResource(CatalogReader catalog) {
 
   private static final String ID = "imageId";

@@ -38,11 +38,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-/** {@code /v1/imports}. */
+/** The REST endpoints under {@code /v1/imports}, which start and complete imports and issue their upload tickets. */
 public record ImportsResource(TransferTicketIssuer offers) {
   private static final String ID = "jobId";
 
-  /** The request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
+  /** The body limit of the request that completes an import. It is large, because the request lists the data segments of every disk. A disk of 32 TiB has 32,768 segments. */
   private static final int MAX_COMPLETE_BYTES = 1 << 20;
 
   private static final Refusal NO_UPLOADS =
@@ -62,8 +62,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Decides an import: a new version, the rest of an unfinished one, or an existing one. The
-   * request can be repeated, also with another token. The status is 202 if there is a job.
+   * Starts the import of a new version, resumes an unfinished import, or reports that the version already exists. The request is idempotent, even with another request token. The status is 202 if there is a job.
    */
   private CompletionStage<Response> createImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);
@@ -77,7 +76,7 @@ public record ImportsResource(TransferTicketIssuer offers) {
   }
 
   /**
-   * Says what an import would be, and changes nothing. Without disks, it checks the other fields.
+   * Predicts the result of an import request without changing anything. If the request lists no disks, only its other fields are validated.
    */
   private CompletionStage<Response> checkImport(RestCall call) {
     ImportRequest request = call.body(ImportRequest.class);

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** {@code /v1/jobs}. */
+/** The REST endpoints under {@code /v1/jobs}, which create, show and control jobs. */
 public record JobsResource(
     CompletionWaiter ends, JobLookup jobs, DryRun dryRun, DryRunKeyChecks keyTrials) {
   private static final String ID = "jobId";
@@ -59,7 +59,7 @@ public record JobsResource(
         .post(JobApi.LIMIT_JOB, this::limitJob);
   }
 
-  /** Returns the account's jobs. The newest is first, or the one that was archived last. */
+  /** Returns the account's jobs, the newest first. Archived jobs are ordered by the time of archiving. */
   private Response listJobs(RestCall call) {
     JobQuery query = call.query(JobQuery.class);
     call.requireListAccess(query.allAccounts());
@@ -143,7 +143,7 @@ public record JobsResource(
   }
 
   /**
-   * Sends the job at each change, and at least once a second. The stream ends after the event in
+   * Streams the job's state as server-sent events: at each change, and at least once a second. The stream ends after the event in
    * which the job has ended.
    */
   private Response followJob(RestCall call) {

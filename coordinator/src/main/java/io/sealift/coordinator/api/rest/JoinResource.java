@@ -50,7 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets machines join: the cluster's certificates and its authority, the creation of join tokens,
+ * The REST endpoints with which machines join the cluster: the cluster's certificates and its authority, the creation of join tokens,
  * and {@code /v1/join}. A join token in the body authenticates the requests of a new machine.
  */
 public record JoinResource(
@@ -59,7 +59,7 @@ public record JoinResource(
     AuthFailureLimiter refusals,
     ClusterBackups backups,
     AccessKeyFactory mint) {
-  /** The body limit for creating a token. It fits the largest key ring backup in base64. */
+  /** The body limit of the request that creates a join token. That request may carry a key ring backup in base64. */
   private static final int MAX_TOKEN_BODY_BYTES = 1 << 20;
 
   /** A time before this program was written. A clock that shows an earlier time is wrong. */
@@ -75,7 +75,7 @@ public record JoinResource(
   }
 
   /**
-   * Tells what a machine needs to join, and whether the region's agents run. Does not use up the
+   * Returns the settings that a machine needs to join its region, and whether the region's agents run. Does not use up the
    * token.
    */
   private CompletionStage<Response> getJoinStatus(RestCall call) {
@@ -105,11 +105,11 @@ public record JoinResource(
                         imagesOf))));
   }
 
-  /** Signs a certificate for the key. Afterwards, the token works only with this key. */
+  /** Joins a machine to its region by issuing a certificate for its public key. Afterwards, the join token works only with that public key. */
   private CompletionStage<Response> join(RestCall call) {
     JoinTokens tokens = admit(call);
     Joining body = call.body(Joining.class);
-    // Signed first, so that a failure does not use up the token.
+    // Sign the certificate first, so that a failure to sign does not use up the join token.
     String certificate = sign(call, tokens, key(body));
     JoinToken token = token(body);
     Optional<String> ring = backups.joinKeyRings().find(token);
@@ -136,8 +136,7 @@ public record JoinResource(
   }
 
   /**
-   * Returns the id of the token's access key. Empty if the token has no enabled key, or if its
-   * first use came with another secret.
+   * Returns the id of the access key that the joining machine got through this join token. Empty if there is no such enabled key, or if {@code login} has neither its id nor its secret.
    */
   private Optional<String> accessKeyId(
       RestCall call, JoinTokens.Token token, SiteApi.JoiningLogin login) {
@@ -157,7 +156,7 @@ public record JoinResource(
    */
   private String sign(RestCall call, JoinTokens tokens, PublicKey key) {
     AuthoritySettings own = certificates.requireAuthority();
-    // Use the journal's confirmed time if the clock is behind it. Otherwise the certificate could
+    // If the local clock is behind the last time confirmed in the journal, date the certificate by the journal. Otherwise the certificate could
     // be expired once the clock is corrected.
     Instant confirmed = call.read(state -> ClockReading.confirmed(state, call.now()));
     Instant now = confirmed.isAfter(call.now()) ? confirmed : call.now();

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/keys}. */
+/** The REST endpoints under {@code /v1/keys}, which manage the regions' encryption keys. */
 public record KeysResource(CatalogReader catalog) {
   private static final String ID = "keyId";
 
@@ -78,7 +78,7 @@ public record KeysResource(CatalogReader catalog) {
         new CreateKey(body.region(), body.description(), body.rotationSeconds(), body.name()));
   }
 
-  /** Gives a name to a key that has none, as after a rebuild. */
+  /** Names a key that has no name, for example a key that a rebuild has recovered. */
   private CompletionStage<Response> nameKey(RestCall call) {
     String name = call.body(KeyName.class).name();
     KeyId id = call.id(ID, KeyId::new);

@@ -58,7 +58,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Names are in the query or the
+ * {@code /v1/names}, {@code /v1/versions} and {@code /v1/lookup}. Image names are passed in the query or the
  * body, because paths allow only a few characters.
  */
 public record NamesResource(NameReader names) {
@@ -136,8 +136,7 @@ public record NamesResource(NameReader names) {
   }
 
   /**
-   * Lists the copies, releases and deletions that a rule causes. {@code before} has the earlier
-   * versions, because a stored rule may already have released or deleted some.
+   * Lists the copies, releases and deletions that a rule causes. {@code before} lists the versions before the rule was saved, because saving it may already have released or deleted some.
    */
   private ReplicationPlan plan(
       RestCall call, ClusterState state, NameRecord wanted, List<Version> before) {
@@ -245,7 +244,7 @@ public record NamesResource(NameReader names) {
         });
   }
 
-  /** Tells the audit log which versions and images a reference means. */
+  /** Adds the versions and images that a reference such as {@code web:7} means to the audit record. */
   static void audit(RestCall call, String text, Function<ImageReference, Stream<Version>> chosen) {
     Map<Integer, List<String>> images = new HashMap<>();
     call.services()
@@ -268,7 +267,7 @@ public record NamesResource(NameReader names) {
   }
 
   /**
-   * The audit log must not contain names, so it identifies one by the images of its newest version.
+   * Returns the newest version of an image name. The audit log, which must not contain names, records that version's image ids instead.
    */
   private static Stream<Version> newest(ImageReference reference) {
     return reference.named().newestFirst().limit(1);
@@ -286,7 +285,7 @@ public record NamesResource(NameReader names) {
         .filter(version -> reference.number().orElse(version.number()) == version.number());
   }
 
-  /** Deletes a version or all versions of a name. If one image must stay, none is deleted. */
+  /** Deletes a version or all versions of a name. If any of their images cannot be deleted, none is. */
   private CompletionStage<Response> deleteVersions(RestCall call) {
     VersionDeletion body = call.body(VersionDeletion.class);
     audit(call, body.image(), NamesResource::all);
@@ -300,14 +299,14 @@ public record NamesResource(NameReader names) {
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
   }
 
-  /** Notes the version that a host's template has, or why its last pass has failed. */
+  /** Records which version a host's VM template has, or why the host failed to update it. */
   private CompletionStage<Response> reportHost(RestCall call) {
     FollowApi.HostReport body = call.body(FollowApi.HostReport.class);
     requireScope(call, body.image(), body.region());
     return call.send(new NameCommand.ReportHost(body), name -> Response.empty());
   }
 
-  /** Forgets a host until its next report. */
+  /** Removes a host from the hosts that follow an image name. Its next report adds it again. */
   private CompletionStage<Response> removeHost(RestCall call) {
     FollowApi.HostRemoval body = call.body(FollowApi.HostRemoval.class);
     requireScope(call, body.image(), body.region());
@@ -320,7 +319,7 @@ public record NamesResource(NameReader names) {
     var unused = call.read(state -> reference(state, call, image));
   }
 
-  /** Returns the image that a name means. */
+  /** Resolves a reference such as {@code web} or {@code web:7} to an image. */
   private Response lookUpImage(RestCall call) {
     ImageLookup query = call.query(ImageLookup.class);
     String text =

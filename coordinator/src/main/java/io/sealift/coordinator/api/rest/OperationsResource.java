@@ -19,7 +19,7 @@ import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/operations}. */
+/** The REST endpoints under {@code /v1/operations}, which show and cancel operations. */
 public record OperationsResource(CatalogReader catalog, Archive archive) {
   private static final String ID = "operationId";
 

@@ -64,7 +64,7 @@ public final class RecoveryResource {
         OperationsResource::accepted);
   }
 
-  /** Gives up the region's missing key ring, or the keys that its outdated ring lacks. */
+  /** Accepts that the region's missing key ring, or the keys missing from its outdated key ring, are lost. */
   private CompletionStage<Response> acceptKeyRing(RestCall call) {
     call.requireAdministrator();
     AcceptKeyRing body = call.body(AcceptKeyRing.class);
@@ -74,13 +74,13 @@ public final class RecoveryResource {
         OperationsResource::accepted);
   }
 
-  /** Shows which regions are compared, and which access keys and shares are suspended. */
+  /** Shows the progress after a restore: which regions' stores were compared with the catalogue, and which access keys and shares are suspended. */
   private Response getRestore(RestCall call) {
     call.requireAdministrator();
     return Response.ok(call.read(state -> new RestoreReader(state).read()));
   }
 
-  /** Lets the suspended access keys and shares work again. */
+  /** Confirms a restore, which reactivates the suspended access keys and shares. */
   private CompletionStage<Response> confirmRestore(RestCall call) {
     call.requireAdministrator();
     Confirmation body = call.body(Confirmation.class);

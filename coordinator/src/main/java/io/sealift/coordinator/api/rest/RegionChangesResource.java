@@ -52,8 +52,7 @@ public record RegionChangesResource(KafkaAccess topics) {
   }
 
   /**
-   * Gives up the certificates, the store and the key ring of a region without a running agent, so
-   * that a new machine can join. The region keeps its settings and rules.
+   * Lets a new machine replace a region's lost one: revokes the old certificates, and abandons the old store and key ring. The region must have no running agent. The region keeps its settings and rules.
    */
   private CompletionStage<Response> replaceMachine(RestCall call) {
     RegionId region = known(call).region();
@@ -72,7 +71,7 @@ public record RegionChangesResource(KafkaAccess topics) {
         .thenCompose(accepted -> topics.updateAccess().thenApply(revoked -> accepted));
   }
 
-  /** Changes the settings of all named regions, or of none. */
+  /** Changes the settings of the named regions atomically. */
   private CompletionStage<Response> changeRegions(RestCall call) {
     call.requireAdministrator();
     RegionsChange body = call.body(RegionsChange.class);
@@ -85,7 +84,7 @@ public record RegionChangesResource(KafkaAccess topics) {
         new RegionCommand.SetRegions(body.regions(), body.change()), names -> Response.empty());
   }
 
-  /** Lists what the removal of the region would cost. */
+  /** Previews the effects of removing the region, without changing anything. */
   private Response getRegionRemoval(RestCall call) {
     RegionId region = known(call).region();
     call.requireAccessTo(Optional.empty());

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The checks and the recent log of a site. Only for administrators, because a log names the images
+ * The REST endpoints for a site's {@code sealift doctor} results and recent log. Only for administrators, because a log names the images
  * of all accounts.
  */
 public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
@@ -21,13 +21,13 @@ public record RegionLogsResource(SiteDiagnosisStore diagnoses) {
         .post(DiagnosisApi.REQUEST_REGION_LOGS, this::requestRegionLogs);
   }
 
-  /** Shows the last checks and log that each agent of the region has sent, and why it was away. */
+  /** Shows the last diagnostic results and log that each agent of the region has sent, and the reason for its last outage. */
   private Response getRegionLogs(RestCall call) {
     return Response.ok(diagnoses.of(region(call), call.now()));
   }
 
   /**
-   * Asks the region's agents for new checks and their log. They have answered when {@code waiting}
+   * Asks the region's agents to run their diagnostic checks, and to send the results and their log. They have answered when {@code waiting}
    * is false.
    */
   private CompletionStage<Response> requestRegionLogs(RestCall call) {

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * Shows the cluster: {@code /v1/regions}, {@code /v1/agents}, {@code /v1/links}, {@code /v1/sites}
  * and {@code /v1/problems}.
  *
- * @param signingKeys as in {@link SitesJson}
+ * @param signingKeys the coordinators' public keys, with which hosts verify what agents tell them about images
  */
 public record RegionsResource(
     RegionReader regions, int maxTargets, ProblemMonitor problems, List<String> signingKeys) {
@@ -56,8 +56,7 @@ public record RegionsResource(
             ProgramJson.of(ProgramRelease.CURRENT)));
   }
 
-  // Only administrators count the copies of other accounts. A key with a scope counts none, because
-  // damaged images may be outside its scope.
+  // Selects the accounts that a region's statistics include: all for an administrator, otherwise the caller's own. None for a scoped access key, because the images may be outside its scope.
   private static Predicate<AccountId> counted(Identity identity) {
     if (identity.scope().isPresent()) {
       return account -> false;
@@ -67,7 +66,7 @@ public record RegionsResource(
         : identity.account()::equals;
   }
 
-  /** Lists which region reaches which. */
+  /** Lists the network links between regions, and whether each one works. */
   private Response listLinks(RestCall call) {
     return Response.ok(
         new LinksJson(
@@ -84,8 +83,7 @@ public record RegionsResource(
   }
 
   /**
-   * Returns the agents that answer hosts, and the keys to check their answers. It first waits up to
-   * 3 seconds until all running agents have applied the changes so far. So call it after a release
+   * Returns the agents that serve the hosts of each site, and the public keys that verify their responses. It first waits up to 3 seconds until all running agents have applied the latest changes. So call it after a release
    * or a withdrawal, to learn which sites are behind.
    */
   private CompletionStage<Response> listSites(RestCall call) {

@@ -15,7 +15,7 @@ import io.sealift.protocol.api.AccountApi.ResourceGroupsJson;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/resource-groups}. */
+/** The REST endpoints under {@code /v1/resource-groups}, which list, create and delete an account's resource groups. */
 public record ResourceGroupsResource(IdSource ids) {
 
   public void addTo(Routes routes) {

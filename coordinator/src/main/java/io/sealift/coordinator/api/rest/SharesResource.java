@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** {@code /v1/shares}, and the shares of a single image. */
+/** The REST endpoints that share names, versions and single images with other accounts. */
 public final class SharesResource {
 
   public void addTo(Routes routes) {
@@ -46,8 +46,7 @@ public final class SharesResource {
   }
 
   /**
-   * Shares a name or a version with its later images. Removing an account also ends its narrower
-   * shares.
+   * Changes the accounts with which a name or a version is shared. A share includes images that are created later. Removing an account also ends its shares of the individual versions and images.
    */
   private CompletionStage<Response> changeShares(RestCall call) {
     ShareChange body = call.body(ShareChange.class);
@@ -66,7 +65,7 @@ public final class SharesResource {
   }
 
   private void audit(RestCall call, String text) {
-    // Only a name must be resolved. The audit log records an id by itself.
+    // Resolve an image name to its versions for the audit record. An image id needs no lookup, because ids are recorded automatically.
     NamesResource.audit(
         call,
         text,

@@ -18,7 +18,7 @@ import io.sealift.protocol.api.SnapshotJson;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/snapshots}. */
+/** The REST endpoints under {@code /v1/snapshots}, which show, change and delete snapshots. */
 public record SnapshotsResource(CatalogReader catalog) {
   private static final String ID = "snapshotId";
 
@@ -51,7 +51,7 @@ public record SnapshotsResource(CatalogReader catalog) {
     return call.send(new DeleteSnapshot(id.value()), subject -> Response.empty());
   }
 
-  /** Notes how long to keep a snapshot. Nothing is deleted. */
+  /** Stores a snapshot's retention period. The period is only informational, and causes no deletion. */
   private CompletionStage<Response> retainSnapshot(RestCall call) {
     SnapshotId id = call.id(ID, SnapshotId::new);
     return call.send(

@@ -60,7 +60,7 @@ public record TransferTicketIssuer(
 
   record Download(SnapshotId snapshotId, SnapshotGeometry geometry, DiskDigest digest) {}
 
-  /** The disks of an image in one region, for a reader in the same or another region. */
+  /** The disks for which to issue download tickets. They are stored in region {@code from}, and the reader is in region {@code to}. */
   record Downloads(
       RegionId from,
       RegionId to,
@@ -69,8 +69,7 @@ public record TransferTicketIssuer(
       Optional<String> notice) {}
 
   /**
-   * Returns the rights that a transfer needs: for the caller's access key, for the image, and for
-   * its key if that is a customer key.
+   * Returns the rights on which a ticket depends: the caller's access key, the image, and the image's encryption key if a user chose it. Withdrawing any of them invalidates the ticket.
    */
   static Set<AccessRight> rights(RestCall call, ImageId image, KeyReference key) {
     Set<AccessRight> rights = new HashSet<>(Set.of(call.accessKey(), AccessRight.image(image)));

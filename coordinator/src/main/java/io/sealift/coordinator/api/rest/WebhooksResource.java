@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/webhooks}. No answer and no refusal repeats a URL, because it is a secret. */
+/** The REST endpoints under {@code /v1/webhooks}. Responses and errors never contain a webhook's full URL, because it is a secret. */
 public record WebhooksResource(WebhookClient client) {
   private static final int MOST = 10;
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class AgentRoster {
   private static final Duration SILENCE = AgentMessage.SILENCE;
 
-  /** A busy machine or a bad link can keep a running agent silent for this much longer. */
+  /** The grace period after an agent's registration has expired, during which the agent may still be running on a busy machine or behind a bad link. */
   private static final Duration STALL = Duration.ofSeconds(30);
 
   /** The upper limit of a region's slots: the maximum number of agents, each with 16 slots. */
@@ -52,7 +52,7 @@ public final class AgentRoster {
     /** The last time when no slot was free. */
     Instant full = Instant.EPOCH;
 
-    /** When each agent fell silent without deregistering, for the last {@link #STALL}. */
+    /** The time at which each agent's registration expired without being renewed. An entry is kept for {@link #STALL}. */
     final Map<AgentId, Instant> stalled = new HashMap<>();
 
     void add(Registration heard) {
@@ -117,7 +117,7 @@ public final class AgentRoster {
                 : new ContactPeriod(before.since(), time));
   }
 
-  /** Returns the region without the agents that are silent at this time. */
+  /** Returns the region's agents, after removing those with a registration that has expired by {@code time}. */
   private RegionAgents at(RegionId id, Instant time) {
     RegionAgents region = regions.computeIfAbsent(id, key -> new RegionAgents());
     while (!region.byTime.isEmpty() && region.byTime.first().at().isBefore(time)) {
@@ -130,9 +130,7 @@ public final class AgentRoster {
   }
 
   /**
-   * Returns since when the region's agents have been heard without a break, or empty while none is
-   * heard. The time in which idle agents rest counts as a break. Only a task that was silent during
-   * this period counts as silent.
+   * Returns the start of the current period of uninterrupted contact with the region's agents, or empty if there is no contact now. Contact is also interrupted while idle agents rest. Task timeouts count only within this period.
    */
   public Optional<Instant> heardSince(RegionId region, Instant time) {
     return Optional.ofNullable(contacts.get(region))
@@ -149,7 +147,7 @@ public final class AgentRoster {
             .collect(Collectors.toSet()));
   }
 
-  /** Whether the target's last probe of the source has failed. */
+  /** Whether the last connection test from the target region to the source region has failed. */
   public boolean isLinkDown(RegionId source, RegionId target) {
     return closed.getOrDefault(target, Set.of()).contains(source);
   }

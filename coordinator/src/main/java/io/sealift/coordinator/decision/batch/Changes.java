@@ -45,7 +45,7 @@ public final class Changes {
     }
   }
 
-  /** How a change affected a right. */
+  /** Whether a change has withdrawn or restored an {@link AccessRight}. */
   public enum RightStatus {
     WITHDRAWN,
     RESTORED
@@ -143,12 +143,12 @@ public final class Changes {
     list.subList(size, list.size()).clear();
   }
 
-  /** Sets the trace of the input that is decided next, if it has one. */
+  /** Sets the tracing context of the command or report that is decided next, if it has one. */
   public void causedBy(Optional<TraceParent> trace) {
     cause = trace;
   }
 
-  /** Returns the trace of the current input. Jobs and operations that the input starts keep it. */
+  /** Returns the tracing context of the command or report being decided. New jobs and operations inherit this context. */
   public Optional<TraceParent> cause() {
     return cause;
   }
@@ -185,9 +185,9 @@ public final class Changes {
     }
   }
 
-  /** Moves ended work from the journal to the archive. */
+  /** Moves a finished job or operation from the journal to the archive. */
   public void archive(ArchivedWork work) {
-    // A job's targets go first, because indexes find the job of a target.
+    // Remove in reverse order, targets before their job, because the indexes look up the job when a target is removed.
     List<Entity> entities = work.entities();
     for (int i = entities.size() - 1; i >= 0; i--) {
       remove(entities.get(i).key());
@@ -225,20 +225,19 @@ public final class Changes {
   }
 
   /**
-   * Tells agents that the entity's rights are valid, because they may remember a withdrawal that
-   * the journal does not know any more.
+   * Announces to agents that each {@link AccessRight} of the entity is valid. Agents may still remember a revocation that the journal has lost.
    */
   public void renewRights(Entity entity) {
     renewed.addAll(entity.rights());
   }
 
-  /** Counts a result that was ignored because its attempt no longer counts. */
+  /** Counts, for metrics, an agent's report that was ignored, for example because it is late or a duplicate. */
   public void countFenced() {
     fenced++;
   }
 
   /**
-   * Returns the journal's records in order; an empty value is a tombstone. Outcomes come last: a
+   * Returns the records to append to the journal, in order; an empty value is a tombstone. Each {@link CommandOutcome} comes at the end, so a
    * reader that has seen the outcome of a command has also seen all its changes.
    */
   public Map<String, Optional<Entity>> records() {
@@ -258,7 +257,7 @@ public final class Changes {
     return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
   }
 
-  /** Returns the entities that have lost a right since the savepoint, as they were before. */
+  /** Returns the previous value of each entity that has lost an {@link AccessRight} since the savepoint, such as a removed share or a disabled key. */
   public List<Entity> withLostRights(Savepoint since) {
     return log.subList(since.log(), log.size()).stream()
         .filter(change -> change.withdrawn().findAny().isPresent())

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  *     too
  */
 public record Decision(String subject, Runnable work, Consumer<String> otherwise) {
-  /** Creates a decision that is skipped when it fails, because it is tried again later. */
+  /** Creates a decision without a failure handler, for periodic work that will run again anyway. */
   public static Decision repeated(String subject, Runnable work) {
     return new Decision(subject, work, reason -> {});
   }

@@ -29,7 +29,7 @@ public record EnginePolicy(
   /** After this many failed attempts at a task, its target fails. */
   public static final int ATTEMPTS_PER_TASK = 5;
 
-  /** Segment tasks that a region receives for each slot of its agents. */
+  /** The maximum number of segment tasks in flight for each slot of a region's agents. */
   public static final int WINDOW_PER_SLOT = 2;
 
   /**
@@ -62,18 +62,17 @@ public record EnginePolicy(
   public static final Duration REQUEST_RETENTION = Duration.ofDays(7);
 
   /**
-   * The most jobs and operations that the engine archives in one turn, so that the first decisions
-   * after a long pause are not late.
+   * The maximum number of jobs and operations archived at once, so that a backlog after downtime does not delay other decisions.
    */
   public static final int ARCHIVED_AT_ONCE = 100;
 
-  /** The most outcomes and request tokens that one decision removes. */
+  /** The maximum number of expired command results and request tokens that one decision removes. */
   public static final int EXPIRED_AT_ONCE = 1_000;
 
-  /** The most stacks that time out, roll back or are removed in one turn. */
+  /** The maximum number of stacks (groups of image copies in Alibaba Cloud's ROS API) that the engine times out, rolls back or removes at once. */
   public static final int STACKS_AT_ONCE = 100;
 
-  /** How long a stack is shown after it was deleted. */
+  /** How long Alibaba Cloud's ROS API still lists a deleted stack (a group of image copies). */
   public static final Duration STACK_RETENTION = Duration.ofMinutes(15);
 
   public EnginePolicy {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  */
 public final class EngineTime {
   /**
-   * The engine reads the clock several times a second. A longer gap means that the process was
+   * The most that this clock advances between two readings. The engine reads the clock several times a second. A longer gap means that the process was
    * paused.
    */
   static final Duration LONGEST_STEP = Duration.ofSeconds(1);
@@ -30,7 +30,7 @@ public final class EngineTime {
   }
 
   /**
-   * Continues after the newest time in the state.
+   * Creates a clock that resumes at the latest engine time recorded in the cluster state.
    *
    * @param wallClock the start time for a new cluster
    * @param nanos the current value of a monotonic clock

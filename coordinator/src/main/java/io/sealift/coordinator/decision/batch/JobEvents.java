@@ -136,7 +136,7 @@ public record JobEvents(IdSource ids, Instant now) {
    * Builds the event about a version, with the name's latest version after the change.
    *
    * @param change {@code ready}, {@code released}, {@code withdrawn} or {@code deleted}
-   * @param lastImage the image with which a deleted version ended
+   * @param lastImage for a deleted version, the last image that it had
    */
   public JobEventMessage version(
       String change, ImageVersions named, Version version, Optional<Image> lastImage) {
@@ -210,7 +210,7 @@ public record JobEvents(IdSource ids, Instant now) {
             receiver.value()));
   }
 
-  /** Announces each key ring that has changed its condition since the savepoint. */
+  /** Emits an event for each key ring that has become missing, outdated or healthy since the savepoint. */
   public void keyRings(Changes changes, Changes.Savepoint since) {
     changes
         .before(since, KeyRingRecord.class)

@@ -19,8 +19,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each published task was last heard of, in {@link EngineTime}, and how far its attempt is.
- * The tasks are kept in the order of time, so that only silent ones are looked at. Not journaled: a
+ * Tracks the last heartbeat (in {@link EngineTime}) and the progress of each published task. Tasks are sorted by time, so that finding overdue tasks needs no full scan. Not journaled: a
  * new owner of the engine starts without this data. Confined to the engine's thread.
  */
 public final class TaskLiveness {
@@ -39,7 +38,7 @@ public final class TaskLiveness {
     /** Tasks with an attempt, by the time of its last report. */
     final NavigableSet<TimestampedId<TaskId>> running = new TreeSet<>();
 
-    /** The latest publication of a task that an agent has started. */
+    /** The publication time of the newest task that an agent has started. */
     Instant newestStarted = Instant.EPOCH;
   }
 
@@ -50,7 +49,7 @@ public final class TaskLiveness {
   private Instant followedUntil = Instant.MIN;
   private Instant began = Instant.MAX;
 
-  /** Learns which tasks were published since the last call. */
+  /** Starts tracking the tasks that were published since the last call. */
   public void trackPublished(ClusterState state, Instant time) {
     began = began.isBefore(time) ? began : time;
     for (CopyTask task : state.tasks().publishedSince(followedUntil)) {
@@ -61,14 +60,15 @@ public final class TaskLiveness {
     followedUntil = time;
   }
 
-  /** Learns all published tasks again, because changes of the state were undone. */
+  /** Makes the next {@link #trackPublished} scan all published tasks again. Needed after a rollback of the cluster state. */
   public void resetTracking() {
     followedUntil = Instant.MIN;
   }
 
   /**
-   * Returns the later of {@code agentsHeard} and the time when this engine began to read task
-   * reports. A new owner of the engine also reads registrations from before that time.
+   * Returns since when this engine could have received a region's task reports: the later of {@code agentsHeard} and the time when the engine began to track tasks.
+ *
+ * @param agentsHeard the start of uninterrupted contact with the region's agents
    */
   public Instant listeningSince(Instant agentsHeard) {
     return agentsHeard.isBefore(began) ? began : agentsHeard;
@@ -80,7 +80,7 @@ public final class TaskLiveness {
 
   public void heard(CopyTask task, int dispatch, Instant time) {
     RegionTasks region = of(task.region());
-    // Parked tasks are skipped, because their phaseSince is in the future.
+    // Ignore tasks that wait for a retry: their phaseSince is the future retry time, not a publication time.
     if (task.phase() == CopyTask.Phase.DISPATCHED
         && task.dispatch() == dispatch
         && task.phaseSince().isAfter(region.newestStarted)) {
@@ -164,7 +164,7 @@ public final class TaskLiveness {
     return TimestampedId.before(tasks, time).toList();
   }
 
-  /** Returns the task, unless it has ended, waits, or was published again since then. */
+  /** Returns the task with the id in {@code last}, unless it has ended, waits for a retry, or was published again after the time in {@code last}. */
   private static Optional<CopyTask> published(ClusterState state, TimestampedId<TaskId> last) {
     return state
         .task(last.id())
@@ -177,15 +177,14 @@ public final class TaskLiveness {
   }
 
   /**
-   * Returns when an agent last received an upload of the target, but no time before the first call.
+   * Returns when an agent last received uploaded data for this import. The first call for an import starts tracking it, and returns {@code time}.
    */
   public Instant lastUpload(TargetId id, Instant time) {
     return uploads.computeIfAbsent(id, unheard -> time);
   }
 
   /**
-   * Returns the next imports to check for uploads. All of them are returned in turn, a limited
-   * number with each call.
+   * Returns the next imports to check for an upload timeout. Successive calls go round-robin through {@code uploading}, a limited number at a time.
    */
   public List<TargetId> nextUploads(NavigableSet<TargetId> uploading) {
     NavigableSet<TargetId> rest =

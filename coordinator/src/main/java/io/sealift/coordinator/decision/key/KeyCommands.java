@@ -107,8 +107,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   }
 
   /**
-   * A scheduled deletion cannot be moved. So a second request is accepted only if it repeats the
-   * first.
+   * Refuses a second request to delete the key unless it asks for the same day as the first, because a scheduled deletion cannot be moved.
    */
   private void requireSameDay(KeyDescription key, Instant deletion, int days) {
     if (Duration.between(deletion, now.plus(Duration.ofDays(days))).abs().toHours() >= 12) {
@@ -188,8 +187,7 @@ public record KeyCommands(ClusterState state, IdSource ids, Instant now) {
   }
 
   /**
-   * Refuses while the ring is missing or outdated. New keys or versions would create two rings, and
-   * neither would open all images.
+   * Refuses the command while the region's key ring is missing or outdated. Adding keys or key versions then would create two diverging key rings, neither of which could decrypt all images.
    */
   private void requireRing(RegionId region) {
     KeyRingCondition condition = KeyRingRecord.of(state, region).condition();

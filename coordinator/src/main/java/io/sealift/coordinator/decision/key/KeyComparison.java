@@ -28,7 +28,7 @@ public record KeyComparison(Changes changes) {
   }
 
   private RebuildTally key(RebuildTally tally, KeyDescription key) {
-    // Agents report the region's own keys by themselves.
+    // Skip keys that belong to the region instead of an account: agents report those without a rebuild.
     if (key.owner().isEmpty()) {
       return tally;
     }
@@ -48,14 +48,12 @@ public record KeyComparison(Changes changes) {
     String line =
         "key %s of account %s was added; it is %s"
             .formatted(key.keyId(), key.owner().get(), key.state().words());
-    // Counts the key only once, although another attempt reports all keys again and a dry run has
-    // not kept them.
+    // Do not count a key twice. A retried attempt reports all keys again, and in a dry run they still look new, because nothing was saved.
     return tally.has(line) ? tally : tally.countKey().withLine(line);
   }
 
   /**
-   * Takes the newer versions and changes of a known key from the ring. In the other direction,
-   * agents update the ring from the journal.
+   * Updates a key in the journal with the newer versions and state from the key ring, and adds the differences to the rebuild's report.
    */
   private RebuildTally known(RebuildTally tally, RegionKey known, KeyDescription key) {
     RegionKey joined = KeyReportDecider.joined(changes.state(), known, key);
@@ -78,8 +76,7 @@ public record KeyComparison(Changes changes) {
                       key.state().words()));
     }
     if (!joined.isDestroyed() && after.deletionAt().isPresent()) {
-      // The journal and the ring may both come from backups, and show a deletion that was cancelled
-      // later. So the report warns.
+      // Warn about the scheduled deletion: the journal and the key ring may both come from backups, and the owner may have cancelled the deletion since.
       told =
           told.withLine(
               "%s will be destroyed from %s on, and after a restore not within %d days; to keep it, its owner runs: sealift key cancel-deletion %s"

@@ -24,8 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Tells agents which key ring and keys the journal knows. Keys come before their ring, so that an
- * agent that has heard of its ring has heard of all its keys.
+ * Builds the directives that tell agents which key rings and keys the journal knows. A key ring's directive comes after those of its keys, so an agent that has received it knows all the keys.
  */
 public final class KeyDirectives {
   private KeyDirectives() {}
@@ -54,8 +53,7 @@ public final class KeyDirectives {
                 keys.add(changed);
               } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
                 rings.add(ring);
-                // Sends the keys again only if givenUpAt has changed, which their
-                // directives contain. A site can change the other fields at any rate.
+                // Resend the directives of all keys only if givenUpAt has changed, the only field of the ring that they contain. A site could cause a flood by changing other fields.
                 if (!before
                     .getOrDefault(key, Optional.empty())
                     .map(KeyRingRecord::givenUpAt)
@@ -70,7 +68,7 @@ public final class KeyDirectives {
     return of(state, keys, rings);
   }
 
-  /** Returns the keys of the directives that a batch has removed. */
+  /** Returns the Kafka record keys of the directives to delete, one for each encryption key that the batch has removed. */
   public static Stream<String> removed(Changes changes) {
     return changes
         .removed()

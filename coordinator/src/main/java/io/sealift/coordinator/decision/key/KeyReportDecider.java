@@ -22,15 +22,14 @@ import java.util.Optional;
  */
 public record KeyReportDecider(DecisionContext context) implements Decider {
   /**
-   * A region creates only a few keys for itself. The limit is needed because an agent could report
+   * The maximum number of keys that belong to a region instead of an account. A region needs only a few, but an agent could report
    * keys that do not exist.
    */
   private static final int MOST_OWN_KEYS = 100;
 
   public void keyChanged(KeyChanged report, Optional<Operation> asked) {
     KeyDescription key = report.key();
-    // A late report of a finished change would restore an older state. A report without any
-    // operation is a change that the key service made on its own.
+    // Ignore a report for an operation that has already ended: it would restore an older state of the key. A report without an operation is valid, because the key service also changes keys by itself.
     boolean late = state().operation(report.head().jobId()).isPresent() && asked.isEmpty();
     if (late || !key.region().equals(report.head().region())) {
       changes().countFenced();
@@ -45,7 +44,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
       changes().countFenced();
       return;
     }
-    // The key service may have reported a new version before this report arrived.
+    // Merge the report into the known key, because the key service may have reported a new version before this report arrived.
     changes().put(known.map(before -> before.described(key)).orElseGet(() -> new RegionKey(key)));
     String ended = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
     asked.ifPresent(
@@ -85,12 +84,11 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the journal's key with the newer versions and changes that its ring has. An unusable
-   * key stays so.
+   * Merges the key ring's description of a key ({@code key}) into the journal's record ({@code known}). The merge takes newer versions and changes, but never makes an unusable key usable.
    */
   static RegionKey joined(ClusterState state, RegionKey known, KeyDescription key) {
     KeyDescription before = known.description();
-    // While a change runs, only its own report counts, because it may make the key usable again.
+    // Ignore the key ring's state while an operation is changing the key. Only that operation's report counts, because it may enable the key again.
     boolean isNewer = key.revision() > before.revision() && !state.work().isChanging(key.keyId());
     if (known.isDestroyed()) {
       return isNewer
@@ -131,7 +129,7 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
     return one.region().equals(other.region()) && one.owner().equals(other.owner());
   }
 
-  /** Ends running copies at once if they need the key, instead of at their next block. */
+  /** Immediately fails the running copies that need this unusable key, and returns a summary of the consequences for the user. */
   private String withdraw(KeyDescription key) {
     KeyReference reference = KeyReference.of(key.keyId());
     int ended = rights().failUnauthorized(lifecycle(), reference);

@@ -64,8 +64,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
 
   /**
    * Whether this report may change the recorded problem of the key ring. Agents of a region may see
-   * different rings. A problem stays until its agent withdraws it or leaves. An agent that does not
-   * start counts only if no other one runs.
+   * different rings. So only the agent that reported a problem can clear it, as long as that agent runs. A report from an agent that cannot start counts only if the region has no running agent.
    */
   private boolean isBelieved(
       KeyRingChecked report, KeyRingRecord known, Optional<KeyRingFindings> found) {
@@ -127,7 +126,7 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
                     && !key.isDestroyed())
         .toList()
         .forEach(new KeyReportDecider(context)::destroyed);
-    // After a restore, the comparison takes the keys of customers, and lists the changes.
+    // Skip accounts' keys while the region awaits its comparison after a restore: the comparison updates them and reports the changes.
     ring.newer().stream()
         .filter(
             key ->

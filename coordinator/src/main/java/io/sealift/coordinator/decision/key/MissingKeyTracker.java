@@ -22,7 +22,7 @@ import java.util.Optional;
  * version that it lacks.
  */
 public record MissingKeyTracker(Changes changes, RegionId region) {
-  /** Records the key of a skipped snapshot, and returns whether a newer ring may have it. */
+  /** Records the missing key of a snapshot that a rebuild could not read. Returns whether a newer copy of the key ring may contain that key. */
   public boolean skipped(ManifestProblem problem) {
     if (problem.keyId().isEmpty()) {
       return false;
@@ -46,7 +46,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
     return lacks;
   }
 
-  /** Whether the ring was given up before the first rebuild could find the store's keys. */
+  /** Whether an administrator accepted the loss of the key ring before any rebuild had found out which keys the store's snapshots need. */
   private boolean wasGivenUpUnread() {
     ClusterState state = changes.state();
     return UnknownStore.isIn(state, region)
@@ -55,8 +55,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Stops listing a key as needed after a rebuild has added it. That rebuild also reads the key's
-   * snapshots.
+   * Removes a key from the list of missing keys, after a rebuild has added the needed version to the journal.
    */
   void added(RegionKey key) {
     keys()
@@ -66,8 +65,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
   }
 
   /**
-   * Asks for a rebuild if the ring has needed keys again. The journal must have learned the ring's
-   * versions before.
+   * Requests a rebuild if an agent's check shows that missing keys are back in the key ring. The caller must first record the reported key versions in the journal.
    */
   void checked(KeyRingFindings ring) {
     ClusterState state = changes.state();
@@ -86,7 +84,7 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
     }
   }
 
-  /** Gives up all needed keys and versions. The numbers of these versions are never used again. */
+  /** Marks all missing keys and key versions as permanently lost. The numbers of these versions are never used again. */
   public void giveUp(Instant now) {
     for (MissingStoreKeys.NeededKey needed : keys().needed()) {
       Optional<RegionKey> known = changes.state().key(needed.keyId());
@@ -97,12 +95,12 @@ public record MissingKeyTracker(Changes changes, RegionId region) {
     }
   }
 
-  /** Remembers a key that was given up, so that its files do not make the ring outdated again. */
+  /** Records a key as permanently lost, so that snapshots encrypted with it no longer make the key ring count as outdated. */
   public void gone(KeyId id) {
     put(keys().withGone(id));
   }
 
-  /** Whether a newer ring can have this version. The region's own keys have only one. */
+  /** Whether a newer copy of the key ring could contain this version of the key, which the journal does not know yet. False for the region's own keys, which have only one version. */
   private boolean mayGet(RegionKey key, int version) {
     return key.description().region().equals(region)
         && !key.isOfRegion()

@@ -14,7 +14,7 @@ import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds and removes the holds of linked disks, and announces each change. */
+/** Adds and removes the holds of linked disks, and emits an event for each change. */
 public record HoldDecider(DecisionContext context) implements Decider {
   private Image own(AccountId account, ImageId imageId) {
     return new AccountResources(state(), account).requireImage(Optional.empty(), imageId.value());

@@ -12,7 +12,7 @@ import io.sealift.model.RegionId;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides about the targets that wait for a hub. */
+/** Starts or fails the targets that wait for their image to arrive at their region's hub. */
 public record HubWaitDecider(DecisionContext context) implements Decider {
   /**
    * Queues a waiting target if its image is at the hub now. Fails it if the image will not come.

@@ -18,12 +18,12 @@ public record ImageRemoval(DecisionContext context) implements Decider {
         snapshots == CatalogCommand.SnapshotRetention.DELETE
             ? DeletionRules.snapshotsOnlyOf(state(), image)
             : List.of();
-    // The image goes first, because the event of its version needs the digests of the snapshots.
+    // Remove the image before its snapshots, because the event about the deleted version needs the digests of the snapshots.
     forget(image.imageId());
     unused.forEach(id -> lifecycle().discard(image.region(), id));
   }
 
-  /** Removes an image with its profile, shares and holds. Its snapshots stay. */
+  /** Removes an image from the journal, with its {@link ImageProfile}, shares and holds. Its snapshots stay. */
   void forget(ImageId imageId) {
     Optional<Image> image = state().image(imageId);
     Hold.on(state(), imageId).forEach(new HoldDecider(context)::end);

@@ -147,8 +147,7 @@ public final class ImportDecider implements Decider {
   }
 
   /**
-   * Two CI jobs may import one file with different labels, or into different regions. The second
-   * waits for the first, so that they make one version. It does not wait for a client that is gone.
+   * Refuses this import while {@code rival}, a concurrent import of the same file, still makes progress. So two CI jobs that import one file create only one version, even with different labels or regions.
    */
   private void requireAbandoned(Image rival) {
     TargetId id = new TargetId(rival.jobId(), rival.region());
@@ -156,7 +155,7 @@ public final class ImportDecider implements Decider {
     Duration idle =
         current instanceof TargetState.Creating
             ? Duration.between(liveness().lastUpload(id, engineTime()), engineTime())
-            // After a step of the clock, the other import only counts as abandoned too early.
+            // The wall clock is safe here: at worst, a clock jump makes the concurrent import count as abandoned too early.
             : Duration.between(current.since(), now()).abs();
     if (idle.compareTo(ABANDONED) < 0) {
       throw new RefusedException(

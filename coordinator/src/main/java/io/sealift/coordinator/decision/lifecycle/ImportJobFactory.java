@@ -75,7 +75,7 @@ record ImportJobFactory(DecisionContext context) implements Decider {
   }
 
   /**
-   * Deletes the lost image that a complete import replaces. See {@link SeedImport#replacedAtOnce}.
+   * After an import has completed, deletes the region's lost images of the same version, unless they are still in use.
    */
   void finished(Image made) {
     new ImageVersions(state(), made.version().nameId())

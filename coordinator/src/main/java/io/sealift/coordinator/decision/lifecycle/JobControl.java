@@ -56,7 +56,7 @@ public record JobControl(DecisionContext context) implements Decider {
       carryOut(job, target, control.action());
     }
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
-      // Checked after the retries, because one of them may be the copy to the hub.
+      // Check that each target's hub will have the image. This comes after the retries, because one retried target may be the copy to that hub.
       willing.forEach(
           target ->
               HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
@@ -130,7 +130,7 @@ public record JobControl(DecisionContext context) implements Decider {
     }
   }
 
-  /** Checks all targets before any of them is changed. */
+  /** Refuses the command unless all these targets can be retried. Runs before any target is changed. */
   private void requireRetriable(CopyJob job, List<TargetCopy> targets) {
     if (job.kind() == JobKind.IMPORT) {
       throw RefusedException.conflict(
@@ -161,7 +161,7 @@ public record JobControl(DecisionContext context) implements Decider {
     }
   }
 
-  /** A resume or retry must pass the same checks as a new copy. */
+  /** Refuses a resume or retry if a target has lost a required permission or the source image is deprecated, as for a new copy. */
   private void requireAdmitted(CopyJob job, List<TargetCopy> targets) {
     for (TargetCopy target : targets) {
       Optional<TargetRights.MissingRight> loss = rights().missingRight(target);
@@ -189,7 +189,7 @@ public record JobControl(DecisionContext context) implements Decider {
 
   /**
    * Restarts a failed copy from the beginning, under the same image id but with new snapshots. Data
-   * of the failed round is not reused.
+   * of the failed copy is not reused.
    */
   private void retry(CopyJob job, TargetCopy target) {
     target.image(state()).ifPresent(image -> HoldRules.requireNotReplaced(state(), image));

@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Creates jobs from plans that passed the rules, and exactly one job for each request token. */
+/** Creates jobs from validated plans. Request tokens make this idempotent: each token creates exactly one job. */
 public record JobFactory(DecisionContext context) implements Decider {
   public CopyJob copy(AccountId account, CopyPlan plan, Object request) {
     CopyJob job =
@@ -69,7 +69,7 @@ public record JobFactory(DecisionContext context) implements Decider {
     }
     lifecycle().evaluateJob(job.jobId());
     if (job.maxBytesPerSecond().isPresent()) {
-      // Without directives, agents would copy without a rate limit.
+      // Send the job's rate limit to the agents, which would otherwise copy at full speed.
       changes().sendDirectives(job.jobId());
     }
     return job;

@@ -22,8 +22,7 @@ import java.util.Optional;
 
 /**
  * Decides when a region's catalogue may be rebuilt from its store, and which work must wait for the
- * rebuild. A rebuild relies on the agent's list of snapshots. A snapshot that is deleted between
- * the agent's look at the store and the decision must still be known as garbage.
+ * rebuild. Deletions wait, because a rebuild works from an agent's listing of the store, and would add back a snapshot that was deleted after the listing.
  */
 public record RebuildScheduler(DecisionContext context) implements Decider {
   /**
@@ -71,7 +70,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Tells a running rebuild that the target's snapshots may be newer than its list of the store.
+   * Registers a finished target's snapshots with the region's running rebuild, so that they are not marked as lost if the agent listed the store before they existed.
    */
   void finished(TargetCopy target) {
     state()
@@ -91,8 +90,7 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether files may be deleted from a region's store: not while the journal may be wrong about
-   * it.
+   * Whether files may be deleted from a region's store. False during a rebuild and before the comparison after a restore, when the journal may not match the store.
    */
   public static boolean mayDelete(ClusterState state, RegionId region) {
     return !state.work().isRebuilding(region) && !Restore.awaitsComparison(state, region);

@@ -5,18 +5,18 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sealift.protocol.message.StrictJson;
 import io.sealift.security.signature.Hashes;
 
-/** Shows whether a repeated request equals the first one. */
+/** Hashes a request, to detect a request token that is reused with different parameters. */
 final class RequestFingerprint {
   private RequestFingerprint() {}
 
-  /** Returns the SHA-256 of the request as JSON with sorted maps, and without hints. */
+  /** Returns the SHA-256 of the request as JSON with sorted maps, and without the advisory fields that may differ between retries. */
   static String of(Object request) {
     try {
       byte[] json =
           StrictJson.mapper()
               .writer()
               .with(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
-              // Any JSON view excludes the hints, because they belong to a view of their own.
+              // Omits the request's advisory fields: they have a separate @JsonView, so selecting another view excludes them.
               .withView(Object.class)
               .writeValueAsBytes(request);
       return Hashes.sha256Hex(json);

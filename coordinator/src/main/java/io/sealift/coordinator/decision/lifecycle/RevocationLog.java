@@ -18,12 +18,12 @@ import java.util.Optional;
  * that no restore forgets them.
  */
 public record RevocationLog(DecisionContext context) implements Decider {
-  /** Notes that an access key was disabled or deleted, or that it was enabled again. */
+  /** Records that an access key was disabled or deleted, or that it was enabled again. */
   public void accessKey(String id, boolean revoked) {
     note(Optional.empty(), Kind.ACCESS_KEY, id, Optional.empty(), revoked);
   }
 
-  /** Notes the end of a share. A new share has another id, so this is never undone. */
+  /** Records that a share was revoked. The revocation is permanent, because sharing again creates a share with a new id. */
   public void share(Share share) {
     note(Optional.of(share.name(state())), Kind.SHARE, share.id(), Optional.empty(), true);
   }
@@ -53,7 +53,7 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Gives a revocation a new stamp, so that it wins over every entry that a site may still show.
+   * Records a revocation again with a new timestamp, so that it supersedes any older entry that a site may still report.
    */
   public void renew(Optional<ImageNameId> name, Revocations.Entry entry) {
     note(name, entry.kind(), entry.id(), entry.build(), true);
@@ -76,7 +76,7 @@ public record RevocationLog(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns a stamp that is later than all in the list. It is based on the wall clock, so that a
+   * Returns a timestamp that is later than that of every revocation in the list. It is based on the wall clock, so that a
    * head office that was rolled back does not reuse stamps.
    */
   private DecisionStamp nextStamp(Revocations list) {

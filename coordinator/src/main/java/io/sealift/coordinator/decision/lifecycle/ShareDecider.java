@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides the commands about shares, and announces each change. The removal of a share is refused
+ * Decides the commands about shares, and emits an event for each change. The removal of a share is refused
  * if the account could still see one of the images through a wider share.
  */
 public record ShareDecider(DecisionContext context) implements Decider {
@@ -95,7 +95,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
             image.region().value(), image.imageId().value(), add, remove));
   }
 
-  /** Shares the subject with an account. Returns false if that share exists already. */
+  /** Shares a name, version or image with an account. Returns false if that share exists already. */
   private boolean add(Subject subject, AccountId owner, String name) {
     Share share =
         new Share(
@@ -109,7 +109,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Ends the account's shares of the subject. That includes a suspended share, because the
+   * Ends the account's shares of a name, version or image. That includes a suspended share, because the
    * confirmation of a restore would bring it back.
    */
   private void remove(Subject subject, String account) {

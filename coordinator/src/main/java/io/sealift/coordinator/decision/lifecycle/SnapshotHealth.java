@@ -41,7 +41,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
     }
   }
 
-  /** Gives the place, name and profile of a broken snapshot to the result of its repair. */
+  /** Replaces a broken snapshot in all images with {@code made}, the result of its repair, which inherits the name and the metadata. */
   void repaired(Snapshot broken, Snapshot made) {
     SnapshotId id = made.snapshotId();
     changes()
@@ -92,8 +92,7 @@ public record SnapshotHealth(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the finished images that use the snapshot. Skips failed images, although they still
-   * name their disks. Such an image comes back only as a whole, from a manifest.
+   * Returns the finished images that use the snapshot. Images that could not be created are omitted, although they still list their snapshots: only a rebuild can recover them.
    */
   private List<Image> imagesOf(SnapshotId id) {
     ClusterState state = state();

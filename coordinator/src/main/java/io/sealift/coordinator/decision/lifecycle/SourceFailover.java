@@ -28,18 +28,16 @@ public record SourceFailover(DecisionContext context) implements Decider {
   private static final int MAX_CANDIDATES = 200;
 
   /**
-   * Continues a target from other copies of the same disks, all in one region. Returns false if it
-   * can reach none. A faulty hub is bypassed, because it must not cut off its sites.
+   * Switches a target to the best region that has copies of all its disks, and returns false if none is reachable. The new source may bypass the target's hub, so that a faulty hub does not cut off its sites.
    */
   public boolean switchToBest(TargetCopy target) {
     return take(target, regions -> regions);
   }
 
   /**
-   * Continues a target from the next region in alphabetical order, and starts again after the last.
-   * So each region gets its turn, although none is reported as faulty. A hub is not bypassed,
-   * because the target itself may be too old, and would then keep the wrong route after its
-   * upgrade.
+   * Switches a target's source to the region after {@code present}, round-robin in alphabetical order. Used when the source or the target needs a software upgrade. It never bypasses a hub, because the target would keep that route after its upgrade.
+ *
+ * @return false if no other region can be the source
    */
   public boolean switchToNext(TargetCopy target, RegionId present) {
     Comparator<String> inTurn =
@@ -120,15 +118,16 @@ public record SourceFailover(DecisionContext context) implements Decider {
     TargetCopy changed =
         target
             .withHop(Optional.of(new SourceOverride(sources.get(0).region(), Optional.of(copy))))
-            // The earlier size was only the claim of another region.
+            // Take the total size from the new source, because the old source may have reported a wrong size.
             .withBytesTotal(state().segments().plainBytes(ids));
     changes().put(changed);
     return changed;
   }
 
   /**
-   * Chooses the older version of a started copy again, because its new source may not be allowed to
-   * search the present one. A repair keeps the damaged disk, which has the same digest.
+   * Selects the base of a started copy again after its source has changed, because the new source may not be allowed to make a patch against the current base. A base with the same digest, as in a repair, is kept.
+ *
+ * @param position the index of the disk in its image
    */
   private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
     boolean isEqual =
@@ -141,7 +140,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
         : disk.withBase(new DeltaBaseSelector(state()).ofCopy(target, position, disk));
   }
 
-  /** Lets the running copies that have no older version use an image that was just imported. */
+  /** After an import has finished, selects a base for the region's running copies that have none, because they may be able to reuse the imported image. */
   void imported(TargetCopy done) {
     for (TargetCopy copy :
         state()
@@ -163,7 +162,7 @@ public record SourceFailover(DecisionContext context) implements Decider {
     }
   }
 
-  /** Moves the targets that read a snapshot which its repair has just replaced. */
+  /** Switches the targets that copy from {@code broken} to another source, after a repair has replaced that snapshot. Targets without another source fail. */
   void replaced(SnapshotId broken) {
     for (TargetCopy copy : state().references().copiesOf(broken).distinct().toList()) {
       boolean readsIt = copy.hubCopy().map(other -> other.disks().contains(broken)).orElse(true);

@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Changes the state of a target, and everything that depends on it: image, tasks, job, garbage and
+ * Changes the state of a target, and everything that depends on it: image, tasks, job, deletions and
  * the events for users.
  */
 public record TargetLifecycle(DecisionContext context) implements Decider {
@@ -51,7 +51,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   public void create(TargetCopy target) {
     TargetCopy creating = move(target, new TargetState.Creating(now()));
     if (state().job(target.jobId()).flatMap(CopyJob::maxBytesPerSecond).isPresent()) {
-      // The number of agents that share the limit may have changed while the target waited.
+      // Resend the rate limit: the number of agents that share it may have changed.
       changes().sendDirectives(target.jobId());
     }
     commitIfComplete(creating);
@@ -74,8 +74,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Hands out the task that the target's state needs. A restore drops all tasks, and none starts
-   * until the region is compared.
+   * Publishes the task that the target needs in its current state. Does nothing while the region awaits its comparison after a restore.
    */
   public void restart(TargetCopy target) {
     if (isHeld(target)) {
@@ -106,8 +105,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Continues after some manifests became durable: with the remaining ones, or by completing the
-   * target. Each manifest now names the snapshot's files, so the journal forgets the segments.
+   * Records the written manifests, then commits the remaining snapshots or completes the target. The segment records are removed, because each manifest now lists its snapshot's files.
    *
    * @return false, with nothing changed, if the region reports more data than a disk can hold
    */
@@ -128,8 +126,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     } else {
       restart(target);
     }
-    // Segments are removed last. Readers see one record after the other, and would otherwise see
-    // the progress fall.
+    // Remove the segment records last. Otherwise a reader that applies the journal record by record would see the target's progress drop.
     manifests.forEach(manifest -> removeSegments(manifest.snapshotId()));
     return true;
   }
@@ -162,7 +159,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     health().repaired(broken, made);
     discard(broken.region(), broken.snapshotId());
     new SourceFailover(context).replaced(broken.snapshotId());
-    // discard keeps the files of a lost snapshot, but after the repair they are no longer needed.
+    // Delete the old files explicitly, because discard() keeps those of a lost snapshot.
     changes()
         .putIfChanged(new PendingSnapshotDeletion(broken.region(), broken.snapshotId(), false));
   }
@@ -195,8 +192,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public void cancel(TargetCopy target) {
     if (isHeld(target) && isPartlyCommitted(target)) {
-      // The comparison has already counted some of the disks. If they were deleted now, it could
-      // not find the whole image.
+      // Refuse to cancel: the comparison after the restore has already counted some disks, and deleting them would keep it from recovering the whole image.
       throw RefusedException.conflict(
           "region", "%s: %s; try again later".formatted(target.region(), Restore.WAITS));
     }
@@ -205,7 +201,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     evaluateJob(target.jobId());
   }
 
-  /** Returns the copied bytes. Unfinished segments count, because users have seen them. */
+  /** Returns the bytes copied so far, including partly copied segments, as shown to users. */
   private long bytesDone(TargetCopy target) {
     return state().work().bytesDone(target, liveness()::bytesDone);
   }
@@ -217,7 +213,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     changes().sendDirectives(operation.operationId());
   }
 
-  /** Stops handing out work. Agents hand back the tasks that they hold. */
+  /** Pauses a target: removes its tasks, and tells agents to stop their running attempts. */
   void pause(TargetCopy target) {
     dropTasks(target.id());
     move(target, new TargetState.Paused(now()));
@@ -278,8 +274,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   }
 
   /**
-   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting
-   * only now costs one journal record for each disk.
+   * Removes a snapshot's segment records, and adds their bytes to the region's traffic. Counting at the end needs only one journal record per disk.
    */
   private void removeSegments(SnapshotId snapshotId) {
     long received = state().segments().uncountedTraffic(snapshotId);
@@ -299,7 +294,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     return moved;
   }
 
-  /** Journals a new operation. Its region's agents get it at once, unless it waits in the queue. */
+  /** Journals a new operation. Its task is published at once, but a verification is queued. */
   public void startOperation(Operation operation) {
     changes().put(operation);
     if (!operation.readsImage()) {

@@ -38,7 +38,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
   /**
    * Ends the targets and verifications that have lost a right they need.
    *
-   * @param weakened the entities that lost a right, as they were before
+   * @param weakened the previous values of the images, shares, keys and accounts that have lost a right
    */
   public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> weakened) {
     int unused = failUnauthorized(lifecycle, weakened.stream().flatMap(this::affected));
@@ -128,7 +128,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
         .isPresent();
   }
 
-  /** The jobs of an account continue while its keys wait for the confirmation of a restore. */
+  /** Whether this access key keeps its account's jobs running: it is enabled, or only suspended until a restore is confirmed. */
   private boolean mayWork(Account.StoredAccessKey key) {
     return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
   }
@@ -149,7 +149,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
                 FailureCode.KEY_FOREIGN, "key %s belongs to another account".formatted(reference)));
   }
 
-  /** Returns why the key is unusable, if it is. The text has its alias only for its owner. */
+  /** Returns why the key is unusable, if it is. The message names the key's alias only if {@code isOwn}, that is, if the message goes to the key's owner. */
   private Optional<MissingRight> ofUnusableKey(KeyReference reference, boolean isOwn) {
     return state
         .unusable(reference)
@@ -164,8 +164,7 @@ public record TargetRights(ClusterState state, CatalogPolicy policy) {
   }
 
   /**
-   * Applies the rule of regions that require encryption. A snapshot created from a disk in the same
-   * region is exempt: it keeps its key.
+   * Returns a failure if the target uses the default key in a region that forbids this. A copy within one region is exempt, because it keeps its source's key.
    */
   private Optional<MissingRight> ofEncryption(TargetCopy target, CopyJob job) {
     RegionId region = target.region();

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps the records of versions in step with their images, and announces each change of a status.
+ * Keeps the records of versions in step with their images, and emits events when a version's status changes.
  */
 public record VersionLedger(DecisionContext context) implements Decider {
   /**
@@ -34,7 +34,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     imageAdded(image, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Like {@link #imageAdded(Image)}, with the facts of the version's import. */
+  /** Creates the record of the image's version, if the version is new, with its label, the imported file and the importing access key. The image must already be in the cluster state. */
   public void imageAdded(
       Image image,
       Optional<String> label,
@@ -44,7 +44,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (state().names().images(id).size() == 1) {
       NameRecord named = NameRecord.of(state(), id.nameId());
 
-      // A rebuild can find a withdrawn version again after its deletion.
+      // A withdrawn version stays withdrawn if it was deleted and a rebuild finds it again.
       Status status = named.hasWithdrawn(id.number()) ? Status.WITHDRAWN : named.firstStatus();
       Version version =
           new Version(
@@ -68,8 +68,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * A copy inherits the imported file's checksum only within an account. Otherwise another account
-   * could make an import skip its download.
+   * Creates the version record of a copied image, if the version is new. The checksum of the imported file is inherited only within one account: another account could forge it, and so make a later import skip its download.
    */
   void copyAdded(Image image, Image source) {
     Version of = Version.of(state(), source.version());
@@ -81,7 +80,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
         isOwn ? of.importer() : Optional.empty());
   }
 
-  /** Adds a signature that was checked for this version, if the version has room for it. */
+  /** Adds a verified publisher's signature to the version, unless the version has the maximum number of signatures. */
   public void sign(VersionId id, PublisherSignature signature) {
     Version version = Version.of(state(), id);
     new SignatureRules(new ImageVersions(state(), id.nameId()))
@@ -110,7 +109,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Withdraws a new version that has a withdrawn build. Imports and copies of such a build are
+   * Withdraws a new version if it has the same build (digest and boot facts) as a withdrawn version. Imports and copies of such a build are
    * refused, but a rebuild, an image from snapshots or a renaming can still create the version.
    */
   public void keepWithdrawn(VersionId id) {
@@ -139,8 +138,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     if (!id.equals(VersionId.unnamed(image.account(), image.imageId()))) {
       boolean isEmpty = state().names().numbers(id.nameId()).findAny().isEmpty();
       NameRecord record = NameRecord.of(state(), id.nameId());
-      // The rule ends with the name's last image, because no user could see or stop it afterwards.
-      // But a push key must not end the need for signatures by cancelling the first import.
+      // Remove the replication rule with the name's last image, because no user could see or stop it afterwards. Keep a rule that requires signatures if that image is unfinished: otherwise a push-only access key could lift the requirement by cancelling the first import.
       NameRecord next =
           new NameRecord(
               id.nameId(),
@@ -201,7 +199,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
     }
   }
 
-  /** Makes the name remember the version's builds if it is withdrawn, and forget them if not. */
+  /** Updates the list of withdrawn builds in the {@link NameRecord}: adds this version's builds if the version is withdrawn, and removes them otherwise. */
   public void noteWithdrawal(VersionId id) {
     NameRecord record = NameRecord.of(state(), id.nameId());
     boolean isWithdrawn = Version.of(state(), id).has(Status.WITHDRAWN);
@@ -217,16 +215,14 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Advances the name's decision stamp after a change of an image's boot facts, so that no site can
-   * replay the old facts to its hosts.
+   * Advances the timestamp in {@link NameRecord#decided} after an image's boot facts have changed. Hosts reject older timestamps, so no site can replay the old boot facts.
    */
   public void changedBuild(Image image) {
     count(image.version().nameId(), 0);
   }
 
   /**
-   * Advances the name's decision stamp for a release. The release of version 1 is exempt, because
-   * no older signed entry could be replayed. So most names need no record.
+   * Advances {@link NameRecord#decided}, the timestamp by which hosts detect replays, when a version is released. The first release of version 1 is skipped to save a journal record, because nothing older could be replayed.
    */
   private void countRelease(VersionId id) {
     if (Version.of(state(), id).has(Status.RELEASED)
@@ -236,9 +232,7 @@ public record VersionLedger(DecisionContext context) implements Decider {
   }
 
   /**
-   * Advances the name's decision stamp, but only for a deletion that can move hosts to an older
-   * version. Each new stamp sends a page of the view to every site of the name, and retention
-   * deletes old versions all the time.
+   * Advances {@link NameRecord#decided}, the timestamp by which hosts detect replays, if this deletion can move hosts to an older version. Other deletions are skipped, because they are frequent and each new timestamp is sent to every site that has the name.
    */
   private void countDeletion(Image image) {
     Version version = Version.of(state(), image.version());

@@ -119,8 +119,7 @@ public record TaskMessageFactory(ClusterState state, TaskTickets tickets, TextSi
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
     DeltaBaseSelector older = new DeltaBaseSelector(state);
-    // After a stall, the older version is left out: one of its files may have caused it. So is an
-    // image that is no longer shared.
+    // Copy without a base if an earlier attempt has stalled, because a hanging file of the base may be the cause, or if the base is no longer shared with the account.
     Optional<SnapshotId> base =
         target.transfer() != TransferMode.FULL && !task.hasStalled()
             ? snapshot.base().filter(id -> older.describe(target.account(), id).isPresent())

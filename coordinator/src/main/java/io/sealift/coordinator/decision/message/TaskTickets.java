@@ -17,7 +17,7 @@ import java.util.function.Function;
  * @param validity the minimum validity; tickets may be valid for up to five more minutes
  */
 public record TaskTickets(Function<TransferTicket, String> signer, Instant now, Duration validity) {
-  /** Each pull ticket covers 64 segments, which is 4 GiB of a disk. */
+  /** The number of consecutive segments that one ticket lets an agent fetch: 4 GiB of a disk. */
   private static final int RANGE = 64;
 
   private static final long STEP_SECONDS = Duration.ofMinutes(5).toSeconds();

@@ -40,13 +40,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Adds a snapshot that only its manifest knows, with its image and its owner. The other disks of
- * the image are lost until they are found, too.
+ * Adds a snapshot that a rebuild found in the store to the catalogue, with its image and its owner. The image's other disks count as lost until they are found, too.
  *
  * <p>An agent wrote the report, so {@link CatalogEntryVerifier} must accept the entry first. Even
  * then, nothing here changes an object of another region or account.
  *
- * @param notes takes one line for each image, snapshot without an image, and account
+ * @param notes receives a report line for each added image, snapshot without an image, and account
  */
 record CatalogEntryRestorer(
     DecisionContext context, RegionId region, CatalogEntryVerifier trust, Consumer<String> notes)
@@ -176,8 +175,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Two snapshots claim the same disk of an image if one of them has repaired the other. The newer
-   * one wins.
+   * Keeps the newer of two snapshots that claim to be the same disk of an image. This happens if one is the result of repairing the other.
    */
   private void keepNewer(ImageId image, Snapshot current, Snapshot found) {
     if (current.isLost() || current.createdAt().isBefore(found.createdAt())) {
@@ -227,8 +225,7 @@ record CatalogEntryRestorer(
     VersionId version = unfinished.map(Image::version).orElseGet(() -> freeVersion(described));
     boolean isNewVersion = state().names().images(version).isEmpty();
 
-    // A deleted version returns as withdrawn. Its entry's signature is still valid, so a region
-    // could otherwise make the version the latest.
+    // Restore a deleted version as withdrawn. Its catalogue entry is still validly signed, so a region could otherwise make it the latest version.
     boolean wasDeleted =
         isNewVersion && version.number() <= NameRecord.of(state(), version.nameId()).deletedUpTo();
     Image image =
@@ -262,10 +259,10 @@ record CatalogEntryRestorer(
           .put(new ImageProfile(image.imageId(), ImageProfile.Status.CURRENT, described.traits()));
     }
     if (wasDeleted || (isNewVersion && isRenumbered)) {
-      // An old image must not become the latest.
+      // Withdraw a deleted or renumbered version, so that it cannot become the latest.
       ledger().changeStatus(Version.of(state(), version), Version.Status.WITHDRAWN);
     } else if (isNewVersion) {
-      // A region may have kept a withdrawn build under another number.
+      // Withdraw the version if it equals a withdrawn version with another number.
       ledger().keepWithdrawn(version);
     }
     notes.accept(
@@ -275,8 +272,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Returns the manifest's version, unless other bytes have its number now. That happens if the
-   * region was unreachable while the journal was lost.
+   * Returns the version that the manifest names, or another if different content has taken that number. That happens if the region was unreachable while the journal was lost.
    */
   private VersionId freeVersion(CatalogEntry.ImageDetails described) {
     ImageVersions named = new ImageVersions(state(), described.version().nameId());
@@ -298,7 +294,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Restores the publishers' signatures, and verifies each again: an adopted entry may be forged,
+   * Restores the publishers' signatures, and verifies each again: an unsigned entry may be forged,
    * and a signature is valid for only one version number. Also restores the status "unsigned", so
    * that a version which its rule had refused is not released.
    */
@@ -322,7 +318,7 @@ record CatalogEntryRestorer(
     } else if (!wasUnsigned
         && described.signatures().isPresent()
         && version.has(Version.Status.UNSIGNED)) {
-      // This copy was made after the version had got its signature.
+      // Clear the status "unsigned": this manifest was written after the version was signed.
       changes().put(version.withStatus(name.firstStatus()));
     }
   }
@@ -351,7 +347,7 @@ record CatalogEntryRestorer(
   }
 
   /**
-   * Whether the image may use a disk: the journal does not know its id, or knows it as this disk.
+   * Whether the image may use a disk: its snapshot id is unused, or belongs to a snapshot with the same region, owner and digest.
    */
   private boolean isFree(CatalogEntry.Disk disk, CatalogEntry entry) {
     return !isGarbage(disk.snapshotId())

@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a rebuild believes a catalogue entry: a coordinator has signed it, or an
- * administrator adopts it. Confined to the engine's thread.
+ * Decides whether a rebuild trusts the catalogue entry in a manifest. It does if a coordinator has signed the entry, or an administrator has accepted it with {@code --adopt}. Confined to the engine's thread.
  */
 final class CatalogEntryVerifier implements Decider {
   /**
@@ -54,7 +53,7 @@ final class CatalogEntryVerifier implements Decider {
     return context;
   }
 
-  /** Returns the entry ids that the administrator wants to adopt and that were not found yet. */
+  /** Returns the ids of the unsigned catalogue entries that the administrator has accepted with {@code --adopt}, and that the rebuild has not found yet. */
   List<String> adopt() {
     return adopt;
   }
@@ -63,7 +62,7 @@ final class CatalogEntryVerifier implements Decider {
     return adopt.contains(RecoveryApi.Rebuild.ALL);
   }
 
-  /** Whether this rebuild has refused an entry that an administrator could adopt. */
+  /** Whether this rebuild has refused an unsigned catalogue entry that an administrator could accept with {@code --adopt}. */
   boolean foundUnsigned() {
     return foundUnsigned;
   }
@@ -94,8 +93,7 @@ final class CatalogEntryVerifier implements Decider {
     if (!isPlausible(entry)) {
       return Optional.of(claim + ", and its number or time is impossible");
     }
-    // The id is a hash, so that the region cannot change an entry after an administrator has read
-    // about it.
+    // Derive the id from the entry's content, so that the region cannot change the entry between an administrator's review and approval.
     String id =
         "e-" + Hashes.sha256Hex(text.value().getBytes(StandardCharsets.UTF_8)).substring(0, 32);
     if (adopt.remove(id) || adoptsAll()) {

@@ -11,11 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Ends targets that were open in a restored backup and cannot continue. Such a target may have
- * succeeded later, and some of its disks may have been repaired or deleted since then. So a disk
- * with a manifest is never given up. Its image is lost until the other disks are found.
- *
- * <p>The target's region must not be compared yet, because only then do all its files stay.
+ * Fails targets that were unfinished in a restored backup and cannot continue. Such a target may have succeeded after the backup, so its disks with a manifest are kept, and its image counts as lost until the other disks are found. <p>Use it only while the region awaits its comparison, because failing a target later deletes its files.
  */
 record InterruptedTargets(DecisionContext context) implements Decider {
   /**

@@ -19,19 +19,18 @@ import java.util.Optional;
 
 /**
  * Notices that the journal has lost decisions, and then treats it as a restored backup. The proof
- * of a loss is a position that a coordinator or a site has seen, and that the journal lacks. The
- * restore dates the journal later than that position, so a proof cannot be replayed.
+ * of a loss is a {@link JournalPosition} that a coordinator or a site has seen, and that the journal lacks. The journal then gets a start time after that position, so that the same proof cannot trigger a second restore.
  */
 public record JournalLossDetector(DecisionContext context) implements Decider {
   /**
-   * The length of a term's random id: about 50 bits. Sites send the id each minute, so it is short.
+   * The length of the random id of a term, the period in which one coordinator owns the engine. It holds about 50 bits. Sites send the id each minute, so it is short.
    */
   private static final int TERM_CHARACTERS = 10;
 
   /**
-   * Starts the term of a new owner of the engine.
+   * Starts a new term, the period in which one coordinator owns the engine. If the journal lacks {@code marked}, it is treated as a restored backup.
    *
-   * @param marked the newest position that this coordinator has ever seen
+   * @param marked the newest journal position that this coordinator has ever seen
    */
   public void startTerm(JournalPosition marked, String coordinatorId) {
     JournalHistory before = JournalRevision.history(state());
@@ -48,7 +47,7 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
     changes().put(new JournalRevision(after.end().term(), after.end().revision()));
   }
 
-  /** Checks the position of a site's view, and returns whether it has proved a loss. */
+  /** Checks the signed journal position that a site has last seen. If the journal lacks that position, treats the journal as a restored backup and returns true. */
   public boolean checkPosition(RegionId region, SignedPosition seen) {
     boolean isProof =
         JournalRevision.history(state()).lacks(seen.position())
@@ -73,8 +72,7 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
   }
 
   /**
-   * Keeps a version number from being used again, if a coordinator has signed the entry that names
-   * it.
+   * Records the highest version number of a name that a site reports during a rebuild, so that it is never reused. The report must carry a coordinator's signature.
    */
   public void numberSeen(ReportMessage.NumberSeen report) {
     if (!state().work().isRebuilding(report.region())

@@ -25,8 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Gives up a missing key ring, or the keys and versions that an outdated one lacks. After a missing
- * ring, the region takes the next ring that an agent finds or creates.
+ * Accepts the permanent loss of a region's key ring, or of the keys and key versions that an outdated key ring lacks. After the loss of the whole ring, the region takes the next ring that an agent finds or creates.
  */
 public record KeyRingReplacement(DecisionContext context) implements Decider {
   /**
@@ -46,7 +45,7 @@ public record KeyRingReplacement(DecisionContext context) implements Decider {
     return giveUp(account, region, effect, ring.condition() == KeyRingCondition.MISSING);
   }
 
-  /** Gives up the whole ring, or the keys that it lacks. */
+  /** Marks all keys of the ring (if {@code whole}) or only its missing keys as lost, with the images that need them. Returns the id of the operation that lists the losses. */
   String giveUp(AccountId account, RegionId region, Effect effect, boolean whole) {
     ClusterState state = state();
     KeyRingRecord ring = KeyRingRecord.of(state, region);

@@ -31,8 +31,7 @@ import java.util.function.Consumer;
  * Computes the records that follow a backup in a restored journal. They are written in the same
  * transaction, so no coordinator ever sees the backup without them.
  *
- * <p>The records mark the journal, suspend all access keys, shares and added regions, and take back
- * all work that agents had. Confined to one thread.
+ * <p>The records mark the journal as restored, suspend all access keys, shares and added regions, and remove all tasks. Confined to one thread.
  */
 public final class PostRestoreRecords {
   private static final String ADMINISTRATOR = Account.KIND + Account.FIRST_ADMINISTRATOR;
@@ -69,7 +68,7 @@ public final class PostRestoreRecords {
   }
 
   /**
-   * Returns the records in order. An empty value is a tombstone.
+   * Returns the records to append to the journal after the backup's records, in order. An empty value is a tombstone.
    *
    * @param administratorKey a new key, which is the only one that works after the restore
    */

@@ -30,18 +30,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gives up snapshots of a region, after its store or its keys were lost. Their records stay, so a
+ * Marks snapshots of a region as lost, after its store or its keys were lost. Their records stay, so a
  * rebuild makes them available again if the store or the keys are found.
  */
 record RegionDataLoss(DecisionContext context) implements Decider {
-  // All lines are in one record of the journal, so their number is limited.
+  // Limits the lines of a loss report, because the report must fit into one journal record.
   static final int MAX_LINES = 1_000;
 
   /**
-   * The images that were given up.
+   * The images that were marked as lost.
    *
-   * @param refilled those that a rule will copy again
-   * @param snapshots how many were given up, without those of the refilled images
+   * @param refilled the images that a replication rule will copy again
+   * @param snapshots the number of lost snapshots, excluding those of the refilled images
    */
   record LostImages(List<Image> lost, List<Image> refilled, long snapshots) {
     Stream<String> lines(String verb) {

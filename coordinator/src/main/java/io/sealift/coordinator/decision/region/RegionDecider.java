@@ -70,8 +70,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
           SuspendedRight.SuspendedRegion.PREFIX);
 
   /**
-   * Adds the configured regions that the journal has never had, and repeats removals that it has
-   * lost.
+   * Reconciles the journal with the regions that this coordinator knows locally: adds new configured regions, and removes a region again if the journal has lost its removal.
    */
   public void reconcile() {
     for (Region known : policy().knownRegions()) {
@@ -120,9 +119,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Prepares a region for a new machine. The region then takes the first store that an agent
-   * offers, as a new one does. The same holds for its key ring, unless the new machine gets the old
-   * one from a backup.
+   * Prepares a region for a new machine. Like a new region, it then accepts the first store and key ring that an agent reports. It keeps its old key ring if the new machine restores that from a backup.
    */
   private String replace(AccountId caller, RegionCommand.ReplaceMachine command) {
     RegionId region = FieldRules.region("region", command.region().value(), state().regions());
@@ -135,7 +132,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     if (record.replacedAt().isPresent()
         && RegionStore.of(state(), region).isEmpty()
         && (keepsRing || ring.isEmpty())) {
-      // Nothing is left to give up. But a thief may have joined with the last token.
+      // An earlier request has already written off the old machine's data. Revoke access again anyway, because the last join token may have been stolen and used.
       endAccess(record, command);
       return new RegionDataLoss(context)
           .report(
@@ -160,7 +157,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
     return operation;
   }
 
-  /** Ends the logins and the certificates of all machines that have joined so far. */
+  /** Revokes the logins and the certificates of all machines that have joined so far. */
   private void endAccess(Region record, RegionCommand.ReplaceMachine command) {
     forgetMachines(record.region());
     changes().put(record.replaced(command.generation(), now()));

@@ -68,7 +68,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     }
   }
 
-  /** Lets the region work again, if this finished rebuild was its comparison. */
+  /** Resumes the region's targets if this finished rebuild was the comparison that the region awaited after a restore. */
   void compared(Operation rebuild) {
     RegionId region = rebuild.region();
     if (Restore.awaitsComparison(state(), region)) {
@@ -88,8 +88,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Gives back all suspended rights, except the named ones. Returns the time of the restore. A
-   * repetition changes nothing, and returns the present time.
+   * Confirms a restore: reactivates all suspended access keys, shares and regions, except those that the command lists. Returns the time of the restore. If no restore awaits confirmation, it changes nothing and returns the current time.
    *
    * @throws RefusedException if the caller is no administrator, with {@code NOT_FOUND} if an
    *     excepted right is unknown, or with {@code CONFLICT} if a repetition excepts a right that is
@@ -150,20 +149,20 @@ public record RestoreDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Refuses an entry of {@code except} that is neither suspended, nor withdrawn by a site's proof.
+   * Refuses the confirmation of a restore if {@code except} lists an access key, share or region that is neither suspended nor already revoked.
    */
   private void requireKnown(List<String> except, List<SuspendedRight> rights) {
     Set<String> unknown = new TreeSet<>(except);
     rights.forEach(right -> unknown.remove(right.name()));
     for (Revocations list : Revocations.all(state())) {
       for (Revocations.Entry proved : list.recovered(state()).toList()) {
-        // The administrator's own decision counts even if the proof turns out to be outdated.
+        // The administrator has listed a right that a site reported as revoked. Record a new revocation, so that it holds even if the site's report turns out to be outdated.
         if (unknown.remove(proved.recovery().orElseThrow().subject())) {
           new RevocationLog(context).renew(list.name(), proved);
         }
       }
     }
-    // The first step of this confirmation may have removed a region, and with it its keys.
+    // Accept rights that are already revoked. An earlier confirmation of only the regions may have removed a region together with its access keys.
     unknown.removeIf(new WithdrawnRights(state())::isWithdrawn);
     if (!unknown.isEmpty()) {
       throw RefusedException.notFound(

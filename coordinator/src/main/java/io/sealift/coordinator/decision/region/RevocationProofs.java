@@ -29,9 +29,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Repeats the revocations that the journal has lost, and that a site proves during its comparison.
- * A proof only takes rights away, or undoes the effect of an outdated proof. So a hostile site gets
- * no more than by staying silent.
+ * Reapplies revocations that the journal has lost, from the signed lists that a site sends during a rebuild. A list can only take rights away, or undo the effect of an older list. So a hostile site gains nothing that it could not gain by sending no list.
  */
 public record RevocationProofs(DecisionContext context, RegionId region) implements Decider {
   public void shown(SignedRevocations proof) {
@@ -53,7 +51,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
       Revocations own = Revocations.of(state(), proved.name());
       Optional<Entry> known = own.find(entry.kind(), entry.id());
       boolean isNewer = known.isEmpty() || known.get().stamp().isBefore(entry.stamp());
-      // An entry that is too old for a full list may have been undone by one that has dropped out.
+      // Ignore an entry that is too old to fit into the bounded list of revocations: a later entry that undid it may have been evicted as well.
       if (isNewer && own.with(entry).entries().contains(entry)) {
         changes()
             .put(own.with(entry.with(apply(proved.name(), entry, known.flatMap(Entry::recovery)))));
@@ -63,7 +61,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
     Restore.of(state()).ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
   }
 
-  /** Returns the recovery that is in effect afterwards. */
+  /** Applies one entry of a site's signed revocation list: revokes the access key, share or build, or undoes an earlier recovered revocation. Returns the record of the recovered revocation, or empty if none is in effect. */
   private Optional<Revocations.Recovery> apply(
       Optional<ImageNameId> name, Entry entry, Optional<Revocations.Recovery> earlier) {
     long journal = JournalRevision.journal(state());
@@ -91,7 +89,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
     }
     Account disabled = owner.get().withKeyEnabled(id, false);
     boolean isSuspended = state().find(SuspendedRight.AccessKey.key(id)).isPresent();
-    // A late proof must not lock out an administrator who has given up all other keys since.
+    // Skip a key that is already disabled. Never disable the last working administrator key, because a revocation that arrives late must not lock out the administrator.
     if (!isSuspended
         && (disabled.equals(owner.get()) || !AccountRules.isAdministeredWith(state(), disabled))) {
       return Optional.empty();
@@ -116,7 +114,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
     return share.map(ended -> new SuspendedRight.SuspendedShare(ended).name());
   }
 
-  /** Goes by the build, because the number may have been given to another one meanwhile. */
+  /** Reapplies a lost withdrawal, and returns the withdrawn version unless it was withdrawn already. Versions are matched by build, because the version number may have been reused. */
   private Optional<String> withdraw(ImageNameId name, NameRecord.WithdrawnBuild proved) {
     NameRecord record = NameRecord.of(state(), name);
     if (record.withdrawnAs(proved.build()).findAny().isPresent()) {
@@ -132,7 +130,7 @@ public record RevocationProofs(DecisionContext context, RegionId region) impleme
     if (!versions.isEmpty()) {
       return Optional.of(name + ":" + versions.get(0).number());
     }
-    // Another site may still bring the version, and a CI job may import its build again.
+    // No version has this build now. Record the withdrawal anyway, because another site's rebuild or a new import may bring the build back.
     boolean isTaken =
         named.find(proved.number()).isPresent() || record.hasWithdrawn(proved.number());
     int number = isTaken ? VersionNumbering.next(state(), name).number() : proved.number();

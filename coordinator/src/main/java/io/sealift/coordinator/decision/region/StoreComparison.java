@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Corrects the journal by one page of a region's store. Finished targets become available, unknown
+ * Reconciles the journal with one page of an agent's listing of its store, during a rebuild. Finished targets become available, unknown
  * snapshots with a trusted entry are added, and missing ones are lost. No file is deleted. Confined
  * to the engine's thread.
  */
@@ -73,7 +73,7 @@ final class StoreComparison implements Decider {
   }
 
   void page(ManifestPage page) {
-    // Keys are unsigned, so only the keys of a trusted region create their owners.
+    // Create the accounts that own these keys only if the administrator trusts the region (--adopt all), because nothing signs the keys.
     page.keys().stream()
         .filter(key -> trust.adoptsAll() && key.region().equals(operation.region()))
         .flatMap(key -> key.owner().stream())
@@ -103,7 +103,7 @@ final class StoreComparison implements Decider {
       endPartlyFinished();
     }
     if (UnknownStore.isIn(state(), operation.region())) {
-      // The numbers of entries that an administrator can still adopt must not be given again.
+      // Keep the store marked as unknown while it has unsigned snapshots that an administrator may still accept, so that their version numbers are not reused.
       if (trust.foundUnsigned()) {
         tally =
             tally.withLine(
@@ -150,7 +150,7 @@ final class StoreComparison implements Decider {
             .filter(this::isHere)
             .map(Snapshot::snapshotId)
             .toList();
-    // Looks each one up again, because ending a target also removes its other snapshots.
+    // Look each snapshot up again, because ending a target also removes its other snapshots.
     ids.forEach(id -> state().snapshot(id).ifPresent(this::absent));
   }
 
@@ -197,8 +197,7 @@ final class StoreComparison implements Decider {
     } else {
       tally = tally.countKnown();
       if (Restore.awaitsComparison(state(), operation.region())) {
-        // Agents may remember the deletion of its image, if the image was deleted after the backup
-        // and its snapshots were kept.
+        // Tell agents that the snapshot's images are valid again: an image may have been deleted after the backup, and agents remember that.
         state()
             .images()
             .usingSnapshot(id)
@@ -229,7 +228,7 @@ final class StoreComparison implements Decider {
         .forEach(changes()::put);
   }
 
-  /** Takes the manifest that the snapshot's target wrote after the backup. */
+  /** Completes a snapshot that was unfinished in the backup, from its manifest in the store. */
   private void finish(Snapshot snapshot, FoundSnapshot found) {
     TargetCopy target = state().work().openTargetOf(snapshot.snapshotId()).orElseThrow();
     changes().put(snapshot.prepared(found.prepared()));
@@ -243,7 +242,7 @@ final class StoreComparison implements Decider {
     }
   }
 
-  /** Handles an unusable manifest. Any text of the region in the reason must be quoted already. */
+  /** Handles an unusable manifest. In {@code reason}, untrusted text must be quoted already. */
   private void problem(ManifestProblem problem, String reason) {
     FailureCode code = problem.code();
     Optional<Snapshot> known = state().snapshot(problem.snapshotId()).filter(this::isHere);
@@ -276,8 +275,7 @@ final class StoreComparison implements Decider {
                 + operation.region()
             : "";
     tally = tally.countLeftAlone(problem.snapshotId(), reason + advice);
-    // If a usable key does not open the snapshot, its manifest is damaged, or the region lies.
-    // Another rebuild would start at once, and would not help.
+    // Plan another rebuild only if the snapshot's key is unusable now. With a usable key, that rebuild would start at once and fail in the same way.
     problem
         .keyId()
         .filter(key -> !RebuildScheduler.isUsable(state(), key))
@@ -287,8 +285,7 @@ final class StoreComparison implements Decider {
   }
 
   private void lose(Snapshot snapshot) {
-    // A damaged snapshot stays damaged, because that is repaired automatically and a lost one is
-    // not. After a restore it becomes lost, because its owner may have deleted it.
+    // Keep a missing damaged snapshot as damaged, because lost ones get no automatic repair. After a restore, mark it as lost, because its owner may have deleted it.
     boolean awaitsRepair =
         snapshot.status() == Snapshot.Status.DAMAGED
             && !Restore.awaitsComparison(state(), snapshot.region());
@@ -299,7 +296,7 @@ final class StoreComparison implements Decider {
     tally = tally.withLost(tally.lost().with(snapshot.snapshotId()));
   }
 
-  /** Replaces a lost snapshot with the one from before its repair, which an old store may have. */
+  /** Replaces a lost snapshot with its predecessor from before a repair, if the store has it. */
   private void takeOlderDisk(Snapshot lost) {
     inSamePlace(lost)
         .filter(other -> state().images().usingSnapshot(other.snapshotId()).isEmpty())
@@ -313,8 +310,7 @@ final class StoreComparison implements Decider {
   }
 
   /**
-   * Returns the other snapshots of the same disk. A repair keeps the job of the one that it
-   * replaces.
+   * Returns the snapshots that this one has replaced or was replaced by in a repair. They share its content, region and job id.
    */
   private Stream<Snapshot> inSamePlace(Snapshot snapshot) {
     return state()
@@ -344,8 +340,7 @@ final class StoreComparison implements Decider {
   }
 
   /**
-   * Fails the targets that have only some manifests, unless they are committing. Only then does the
-   * journal have all segments for the missing ones.
+   * Fails the targets with manifests for only some disks. Committing targets are exempt, because the journal has the segment records needed to write their remaining manifests.
    */
   private void endPartlyFinished() {
     for (TargetCopy target : state().references().targetsIn(operation.region()).toList()) {
@@ -360,7 +355,7 @@ final class StoreComparison implements Decider {
     }
   }
 
-  /** Whether the snapshot may have been finished after the agent looked at it. */
+  /** Whether the snapshot may have been finished after the agent listed the store. */
   private boolean isNewer(Snapshot snapshot) {
     return ((Operation.Rebuild) operation.kind()).newer().contains(snapshot.snapshotId());
   }
@@ -370,8 +365,7 @@ final class StoreComparison implements Decider {
   }
 
   /**
-   * Whether the snapshot's target was open in a restored backup. Other targets run on by
-   * themselves.
+   * Whether the snapshot's target was still unfinished in a restored backup.
    */
   private boolean isInterrupted(Snapshot snapshot) {
     return snapshot.status() == Snapshot.Status.CREATING

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which store belongs to a region: the first one that an agent offers. Agents with another
+ * Decides which store belongs to a region: the first one that an agent reports at startup. Agents with another
  * store do not start.
  */
 public record StoreDecider(DecisionContext context) implements Decider {
   public boolean accepts(AgentRegistered agent) {
     Optional<RegionStore> known = RegionStore.of(state(), agent.region());
     if (known.isEmpty()) {
-      // The journal was lost while the agents kept running.
+      // No store is recorded, so the journal was lost while the agent kept running. Treat the agent's store as the region's first.
       return accept(agent.region(), agent.store());
     }
     boolean same = known.get().storeId().equals(agent.store().storeId());
@@ -36,7 +36,7 @@ public record StoreDecider(DecisionContext context) implements Decider {
     return same;
   }
 
-  /** Handles a starting agent, which offers its store or reports that it found none. */
+  /** Handles a starting agent's report of the store that it has found, if any. Confirms that store, or records that the region's store is missing. */
   public void offered(StoreOffered offer) {
     roster().left(offer.name());
     Optional<RegionStore> known = RegionStore.of(state(), offer.region());
@@ -54,8 +54,7 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /**
    * Accepts the first store of a region. A store of another cluster is refused, unless the journal
-   * has no snapshots. In that case the journal may be new after a loss, and the cluster takes over
-   * the id in its old stores.
+   * has no snapshots. In that case the journal may have been lost and recreated, so the cluster adopts the cluster id found in the store.
    */
   private boolean accept(RegionId region, StoreIdentity store) {
     Collection<RegionStore> others = state().all(RegionStore.class, RegionStore.KIND);
@@ -79,7 +78,7 @@ public record StoreDecider(DecisionContext context) implements Decider {
 
   /**
    * Gives a region another store after its own was lost. The images and snapshots of the lost store
-   * get their final state. A rebuild makes them available again if that store is found. Returns the
+   * are marked as lost. A rebuild makes them available again if that store is found. Returns the
    * id of the operation that lists the lost images.
    *
    * @throws RefusedException if the account is no administrator, or with {@code CONFLICT} if the

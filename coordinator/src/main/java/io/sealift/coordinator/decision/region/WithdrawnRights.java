@@ -15,7 +15,7 @@ import io.sealift.protocol.message.TextSanitizer;
  */
 record WithdrawnRights(ClusterState state) {
   /**
-   * Refuses a right that still works, and a right to an unknown object. The name has the format of
+   * Refuses the command unless the named access key, share or region is known and already revoked. The name has the format of
    * {@link SuspendedRight#name}.
    */
   void require(String name) {

@@ -12,8 +12,7 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through a region's damaged snapshots in round-robin order, a few with each call. So a turn
- * of the engine stays short even when a whole store is damaged. Confined to the engine's thread.
+ * Goes through a region's damaged snapshots in round-robin order, a few with each call. So an iteration of the engine's loop stays short even when a whole store is damaged. Confined to the engine's thread.
  */
 public final class DamagedSnapshotCursor {
   private static final int AT_ONCE = 20;
@@ -24,7 +23,7 @@ public final class DamagedSnapshotCursor {
     NavigableSet<SnapshotId> all = state.health().damaged(region);
     @Nullable SnapshotId before = last.remove(region);
     List<Snapshot> next = new ArrayList<>();
-    // Not a stream: it would count all items of the tail.
+    // Use a loop, because a stream over tailSet() would first count all its elements.
     for (SnapshotId id : before == null ? all : all.tailSet(before, false)) {
       state.snapshot(id).ifPresent(next::add);
       if (next.size() == AT_ONCE) {

@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides what follows when a target or a reader says that a region has sent wrong bytes. */
+/** Handles reports from a copy or a client that a region has sent corrupt data: has the source checked, and switches the copy to another source. */
 public record FaultySourceDecider(DecisionContext context) implements Decider {
   /**
    * The most mismatch reports for each snapshot and account, because an account can create any
@@ -25,8 +25,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   static final int MAX_REPORTS = 1_000;
 
   /**
-   * How often a task that needs an upgrade is tried before its source changes. Each change adds one
-   * try, because the target's own agent may be the outdated one, for months.
+   * The minimum number of tries before a task that fails with {@code NEEDS_UPGRADE} switches to another source. The number grows with each switch, because switching is useless if the target's own agent is outdated.
    */
   private static final int FEWEST_TRIES = 4;
 
@@ -61,8 +60,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Tries another source for a task that needs an upgrade, and reports no source as faulty.
-   * Otherwise a source could hold a copy up by a claim to be newer. Returns whether the source has
+   * Switches to another source after a task has repeatedly failed with {@code NEEDS_UPGRADE}, so that a source cannot block a copy by claiming to run a newer release. The old source is not marked as faulty. Returns whether the source has
    * changed.
    */
   public boolean tryNextSource(CopyTask task) {
@@ -102,7 +100,7 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
         .orElse("snapshot " + source.snapshotId());
   }
 
-  /** Records a reader's report. The API has checked that the access key may read the snapshot. */
+  /** Records a client's report that a snapshot's data does not match its digest, and has the snapshot checked. The API has checked that the access key may read the snapshot. */
   public String reported(AccountId account, HealthCommand.ReportMismatch report) {
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
     state()

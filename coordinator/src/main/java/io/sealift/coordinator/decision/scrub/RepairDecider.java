@@ -54,7 +54,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
     }
   }
 
-  /** After a failure, another source is tried at once, and the same one after a pause. */
+  /** Whether a repair from this source may start now. After a failed repair, an untried source may be used at once, but an already tried source only after a backoff. */
   private boolean isDue(Snapshot broken, Snapshot source) {
     Optional<Repair> repair = Repair.of(state(), broken.snapshotId());
     Optional<CopyJob> last = repair.flatMap(tried -> state().job(tried.jobId()));
@@ -165,7 +165,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the healthy copies that the region trusts. If there are none, returns the copies that
+   * Returns the possible sources for a repair, best first: the healthy copies that the region trusts. If there are none, returns the copies that
    * it has reported as faulty and, for a damaged snapshot, the damaged copies, because their damage
    * is probably in other blocks. The order prefers a region with agents, then a working link, then
    * the least recently tried copy, then the same region.

@@ -18,12 +18,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides the steps of each region's scrub. A region has one step at a time. */
+/** Schedules each region's scrub as a sequence of short check tasks, called steps. A region runs one step at a time. */
 public record ScrubScheduler(DecisionContext context) implements Decider {
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
   private static final Duration MAX_EVERY = Duration.ofDays(366);
 
-  /** A step takes about this long. New settings and new copies affect the next one. */
+  /** The intended duration of one scrub task, in seconds. A change of the scrub's rate takes effect with the next task. */
   private static final int STEP_SECONDS = 10;
 
   /** The scrub is this many times slower while copies use the region. It never stops for them. */
@@ -72,7 +72,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
     }
   }
 
-  /** Starts a new pass, unless the scrub is off or the region is empty. */
+  /** Starts a new scrub of all the region's snapshots, unless the scrub is off or the region is empty. */
   public void startNow(RegionId region) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.everySeconds() <= 0) {
@@ -87,8 +87,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Whether the next scrub pass is due. A pass or snapshot that a wrong clock has dated in the
-   * future must not delay it.
+   * Whether the next scrub pass is due. Timestamps in the future, left by a wrong clock, do not delay the scrub.
    */
   private boolean isDue(Scrub scrub, Instant due) {
     Instant recent = now().minusSeconds(scrub.everySeconds());
@@ -107,8 +106,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
   }
 
   /**
-   * Returns the next snapshot to check. Skips snapshots that were created after the pass began, but
-   * not those that a wrong clock has dated in the future.
+   * Returns the next snapshot to check. Skips snapshots that were created after this scrub pass began, unless their creation time is in the future because of a wrong clock.
    */
   private Optional<Snapshot> next(RegionId region, Scrub.Pass pass, Scrub.Position position) {
     Optional<Snapshot> found = state().health().at(region, position);
@@ -180,7 +178,7 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
         : scrub.bytesPerSecond();
   }
 
-  /** Records the end of a step, unless the scrub was turned off meanwhile. */
+  /** Saves the scrub's progress after one of its check tasks has ended, unless the scrub was turned off meanwhile. */
   void stepEnded(RegionId region, Scrub.Pass reached) {
     Scrub scrub = Scrub.of(state(), region);
     if (scrub.pass().filter(pass -> pass.startedAt().equals(reached.startedAt())).isPresent()) {

@@ -24,8 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what follows from checks of snapshots: by the scrub, by a user, or after a suspicion.
- * Only a check by an agent of the snapshot's own region makes it damaged.
+ * Handles the results of integrity checks of snapshots: scrubs, users' verifications, and checks of suspected damage. Only a check by an agent of the snapshot's own region can mark it as damaged.
  */
 public record SnapshotChecks(DecisionContext context) implements Decider {
   /** The placeholder job id of the tasks that check suspected damage. */
@@ -46,7 +45,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         && UnusableReason.ofRegion(state, region).isEmpty();
   }
 
-  /** Whether the journal knows no reason why agents cannot open an available snapshot. */
+  /** Whether the snapshot has a manifest and, as far as the journal knows, agents can decrypt it. */
   static boolean isReadable(ClusterState state, Snapshot snapshot) {
     return snapshot.committed().isPresent() && UnusableReason.ofAccess(state, snapshot).isEmpty();
   }
@@ -82,7 +81,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
   }
 
   /**
-   * Decides the result of a check.
+   * Applies an agent's report on an integrity check: marks snapshots as damaged or intact, and ends the task.
    *
    * @param operation the running operation that the report names
    */
@@ -95,7 +94,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
         if (problems.isEmpty() && isWhole(part)) {
           check.reached().ifPresent(pass -> passed(part.snapshotId(), pass.startedAt()));
         }
-        // A snapshot with many steps counts once, but no pass with a failed step may look complete.
+        // Count a snapshot that could not be checked only at its first segment, because it may span several tasks. Always count a scrub's first failure, so that the scrub cannot look complete.
         boolean isFirst = unchecked + check.reached().map(Scrub.Pass::unchecked).orElse(0L) == 0;
         if ((part.firstSegment() == 0 || isFirst)
             && !problems.isEmpty()
@@ -156,7 +155,7 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
   }
 
   /**
-   * Clears damage only if it was known before the check started. Later damage may be in a block
+   * Marks a damaged snapshot as intact after a successful check, but only if the damage was recorded before the check started. Later damage may be in a block
    * that the check had already passed.
    */
   private void passed(SnapshotId id, Instant started) {
@@ -192,7 +191,9 @@ public record SnapshotChecks(DecisionContext context) implements Decider {
                     || snapshot.status() == Snapshot.Status.DAMAGED);
   }
 
-  /** Removes a task. The scrub continues after it, also if its snapshots could not be checked. */
+  /** Removes an ended check task, and advances the scrub past the task's snapshots.
+ *
+ * @param unchecked how many of these snapshots could not be checked */
   public void ended(CopyTask task, CopyTask.Check check, long unchecked) {
     changes().remove(task.key());
     check

@@ -16,8 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The names with a rule that the engine must look at: those that changed, and those that wait. Not
- * journaled, so a new owner looks at all once. Confined to the engine's thread.
+ * The work queue of image names for {@link ReplicationReconciler}: names that have changed, and names that are scheduled for a later time. It is not journaled, so a new owner of the engine first queues every name with a replication rule. Confined to the engine's thread.
  */
 public final class DueNameQueue {
 
@@ -33,9 +32,9 @@ public final class DueNameQueue {
   }
 
   /**
-   * Replaces the time of a name's next visit.
-   *
-   * @param time an {@link EngineTime}; empty if it waits for nothing
+   * Sets when the name's replication rule is applied next, replacing any earlier schedule.
+ *
+ * @param time an {@link EngineTime}; empty to apply the rule only when the name changes
    */
   public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
     Optional.ofNullable(waiting.remove(nameId)).ifPresent(byTime::remove);
@@ -47,7 +46,7 @@ public final class DueNameQueue {
             });
   }
 
-  /** Removes and returns the names of the next turn, the changed ones first. */
+  /** Removes and returns the image names that are due for reconciliation, the changed ones first. */
   public List<ImageNameId> next(ClusterState state, Instant time) {
     if (!knowsAll) {
       changed.addAll(state.names().withRules());
@@ -65,7 +64,7 @@ public final class DueNameQueue {
             .toList();
     for (ImageNameId nameId : next) {
       changed.remove(nameId);
-      // Keeps a later visit, in case the decision fails or is skipped.
+      // Schedule a retry, in case the reconciliation of this name fails or is skipped.
       scheduleAt(nameId, Optional.of(time.plus(ReplicationReconciler.PAUSE)));
     }
     return next;

@@ -25,7 +25,7 @@ record HostReportDecider(DecisionContext context, AccountId account) implements 
   private static final int MOST_HOSTS = 200;
 
   /**
-   * The total size of an account's host reports in one region: about 2,500 reports without errors.
+   * The maximum total size of an account's host reports in one region: about 2,500 reports without errors.
    * The reports are part of the backup, and a branch site accepts only backups up to 4 MiB.
    */
   private static final int MOST_BYTES = 512 << 10;

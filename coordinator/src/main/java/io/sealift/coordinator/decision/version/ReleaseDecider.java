@@ -37,14 +37,13 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
     return named.latest().map(Version::number).orElse(0);
   }
 
-  /** Takes the rule's next step towards a release. Returns false if there is none. */
+  /** Advances one version to ready or released, as far as the replication rule allows. If no version can advance, selects the candidate and returns false. */
   boolean advance(ReplicationPlanner copies) {
     followSignatures();
     if (required().stream().anyMatch(region -> Restore.awaitsComparison(state(), region))) {
       return false;
     }
-    // If the newest version is skipped, the one that replaced it was deleted. So it gets its turn
-    // back.
+    // If the newest version is marked as skipped, the version that superseded it was deleted. Queue the skipped version for release again.
     named
         .newestFirst()
         .filter(version -> !named.lacksSignature(version))
@@ -52,7 +51,7 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
         .filter(newest -> newest.has(Status.SKIPPED))
         .ifPresent(newest -> ledger().changeStatus(newest, Status.WAITING));
     ReleasableVersions due = new ReleasableVersions(named, copies.rule());
-    // Oldest first: a ready one is released before the next one gets ready.
+    // Advance ready versions first, then the oldest, so that each ready version is released before the next one becomes ready.
     Optional<Version> next =
         due.complete().stream()
             .filter(version -> due.isAutomatic() || !version.has(Status.READY))
@@ -95,9 +94,7 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
   }
 
   /**
-   * A candidate stays the candidate, however many versions follow, because otherwise slow links
-   * would never complete one. It is replaced only if it needs a user, or if only the newest version
-   * has a source.
+   * Selects the candidate, the version to copy for the next release, and skips older versions. The current candidate is kept when newer versions arrive, because slow links might otherwise never complete any version. It is replaced only if its copies are stuck until a user acts, or if it has no source while the newest version has one.
    */
   private void chooseCandidate(List<Version> open, int passed, ReplicationPlanner copies) {
     List<Version> able =
@@ -170,7 +167,7 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
 
   /**
    * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a
-   * replication rule, these versions wait like new versions.
+   * replication rule, these versions wait for their release like new versions.
    */
   void endWithdrawal(int number) {
     new RevocationLog(context).version(named.id().version(number), false);
@@ -222,8 +219,7 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
           .remedy("to go back one version", "image rollback", named.latest().orElseThrow().id());
     }
     for (Version equal : withdrawnWith(version)) {
-      // A version above the latest is not released yet, for example after a restore. Withdrawing it
-      // does not move the latest.
+      // Move `latest` back only if it points to this version. A higher version is not released yet, for example after a restore.
       if (equal.number() == latest()) {
         stepBack(equal, force);
       }
@@ -251,9 +247,7 @@ public record ReleaseDecider(DecisionContext context, ImageVersions named) imple
   }
 
   /**
-   * Returns all versions of the build. The oldest is first, so that the latest cannot step back to
-   * one of them. An importer can claim any digest, so withdrawing an unfinished version must not
-   * withdraw a finished one.
+   * Returns the versions to withdraw together with this one: all with the same build. They are sorted oldest first, so that {@code latest} never falls back to one of them. Refuses if an unfinished version would take a finished one with it, because an importer can claim any digest.
    */
   private List<Version> withdrawnWith(Version version) {
     List<Version> equal = named.equalTo(version);

@@ -48,7 +48,7 @@ import java.util.Optional;
  */
 public record ReplicationReconciler(DecisionContext context) implements Decider {
   /**
-   * The pause while a name waits for something outside of it: an agent, a key, a share or the time.
+   * The polling interval for a replication rule that waits for an external condition, such as a running agent or a usable key.
    */
   public static final Duration PAUSE = Duration.ofSeconds(3);
 
@@ -94,8 +94,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Journals each absence that has reached the rule's maximum wait. Otherwise a release would be
-   * late, because the journal's last clock reading can be minutes old.
+   * Records in the journal which regions have been absent for longer than the rule waits, so that a release can proceed without them at once. Otherwise the release would wait for the journal's next periodic timestamp, which can take minutes.
    */
   private void noteLongAbsences(ReplicationRule rule) {
     AwaitedRegions.of(state(), rule).stream()
@@ -107,7 +106,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Starts the region's next copy. A region has one at a time. Returns whether it lacks a version.
+   * Starts copying the next wanted version to the region, unless a copy of this name already runs there. Returns whether the region still lacks a wanted version.
    */
   private boolean fill(
       ReplicationPlanner copies, List<VersionId> wanted, RegionId region, List<Image> running) {
@@ -131,7 +130,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     boolean isBusy = false;
     for (Image image : running) {
       TargetCopy target = state().target(new TargetId(image.jobId(), region)).orElseThrow();
-      // A slow region finishes an expired version, and then needs only the changes to the newest.
+      // Keep copying a version that is no longer wanted if it is newer than the region's images: a slow region can then use it as the base for the newest version.
       boolean isNeeded =
           wanted.contains(image.version())
               || RetainedVersions.advancesRegion(copies.named(), image)
@@ -150,7 +149,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     return lacks;
   }
 
-  /** Continues a copy from another region, with the segments that it has. */
+  /** Switches a rule's copy to another source if its source region is absent. The segments copied so far are kept. */
   private void leaveAbsentSource(ReplicationPlanner copies, Image image, TargetCopy target) {
     if (isOfRule(image)
         && hasAbsentSource(image, target)
@@ -177,8 +176,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Whether a copy should be cancelled in favour of another version or source. Only a copy that has
-   * stored nothing is, so no work is lost.
+   * Whether a copy should be cancelled in favour of another version or source. This is true only for a copy that has stored nothing yet, so no work is lost.
    */
   private boolean isStuck(
       ReplicationPlanner copies, Image image, TargetCopy target, Optional<VersionId> next) {
@@ -212,7 +210,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
   }
 
   /**
-   * Starts a copy again that a user has cancelled, if the rule still wants it. Can be repeated.
+   * Starts a copy again that a user has cancelled, if the rule still wants it. Idempotent.
    *
    * @param only the region that the user has named
    * @return the job that makes or has made the copy, or the old one if the copy must wait. Empty if
@@ -240,7 +238,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
 
   /**
    * Deletes expired versions after their grace period, which counts in the engine's time. A restore
-   * may have lost pins, so each grace period starts again with its confirmation.
+   * may have lost pins, so each grace period starts again when the restore is confirmed.
    */
   private Optional<Duration> retain(
       ImageVersions named, ReplicationRule rule, RetainedVersions kept) {

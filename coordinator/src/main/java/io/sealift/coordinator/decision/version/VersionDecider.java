@@ -81,12 +81,12 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     if (!wanted.rule().equals(named.rule())) {
       changes().put(wanted);
       for (Version version : named.newestFirst().toList()) {
-        // An import that still runs must not become the latest before the regions have it.
+        // Make a version that is still being imported wait for its release, so that it does not become the latest before the rule's regions have it.
         Version next =
             version.has(Status.RELEASED) && !named.isFinished(version)
                 ? version.withStatus(Status.WAITING)
                 : version;
-        // The change may have solved the problem of a failed copy, so it does not wait.
+        // Forget failed copies, so that they are retried at once: the changed rule may have fixed their problem.
         for (Version.Copy copy : version.copies()) {
           next = hasFailed(copy) ? next.withCopy(copy.region(), Optional.empty()) : next;
         }
@@ -160,7 +160,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
     Optional<ImageName> name = ImageName.parse(change.image());
     Optional<VersionId> deleted = name.flatMap(this::deletedWithdrawn);
     if (deleted.isPresent() && change.action() == NameCommand.VersionAction.RELEASE) {
-      // Nothing is left to release, but its build may be imported again.
+      // The version was deleted, so only end its withdrawal. That allows importing the same build again.
       releases(new ImageVersions(state(), deleted.get().nameId()))
           .endWithdrawal(deleted.get().number());
       return deleted.get().toString();
@@ -183,7 +183,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> {
         releases.release(version, change.force());
-        // A user vouches for the version, whichever key has imported it.
+        // A manual release marks the version as trusted, even if the access key that imported it was revoked.
         Version released = Version.of(state(), version.id());
         released.importer().ifPresent(key -> changes().putIfChanged(released.withTrust(true)));
       }
@@ -194,8 +194,7 @@ public record VersionDecider(DecisionContext context, AccountId account) impleme
   }
 
   /**
-   * Withdraws a digest that no version has, because a restore can lose a withdrawal. It counts as a
-   * deleted version, for each combination of boot facts that the name's versions have.
+   * Withdraws a digest that no existing version has, so that a user can repeat a withdrawal that a restore has lost. It is recorded as a deleted, withdrawn version, and covers every combination of boot facts used under this name.
    */
   private VersionId withdrawUnknown(ImageVersions named, ImageDigest digest) {
     VersionId id = VersionNumbering.next(state(), named.id());

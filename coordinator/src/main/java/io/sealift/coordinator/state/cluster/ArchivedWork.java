@@ -62,7 +62,10 @@ public record ArchivedWork(
     return kind + account + "/" + id;
   }
 
-  /** Returns a state that contains only this work, so that the ordinary views can show it. */
+  /**
+   * Returns a cluster state that contains only these archived records, so that the code which
+   * displays current jobs can also display archived ones.
+   */
   public ClusterState asState() {
     ClusterState state = new ClusterState();
     images.forEach(image -> state.apply(image.key(), image));

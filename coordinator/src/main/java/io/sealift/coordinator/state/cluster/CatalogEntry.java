@@ -36,9 +36,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The part of the catalogue that a snapshot's manifest holds, as it was at the commit. With it, the
- * snapshot and its image come back without a journal. docs/reference/formats.md lists the fields.
- * Its region can change it, so a coordinator signs it.
+ * The catalogue metadata that is embedded in a snapshot's manifest at commit time, so that the
+ * snapshot and its image can be recovered without the journal. A coordinator signs the entry,
+ * because the region could otherwise alter it. docs/reference/formats.md lists the fields.
  *
  * @param profile only for a snapshot that was copied or taken without an image
  * @param image empty for such a snapshot
@@ -55,8 +55,8 @@ public record CatalogEntry(
     Optional<SnapshotProfile> profile,
     Optional<ImageDetails> image) {
   /**
-   * The most publisher signatures in an entry. More could make it too long. The signature of the
-   * import is the first.
+   * The maximum number of publisher signatures in an entry, to bound the manifest's size. The
+   * oldest signatures are kept, starting with the one from the import.
    */
   private static final int MOST_SIGNATURES = 4;
 
@@ -105,8 +105,8 @@ public record CatalogEntry(
       SnapshotId snapshotId, SnapshotId origin, DiskDigest digest, SnapshotGeometry geometry) {}
 
   /**
-   * Returns the entry of a snapshot that is being committed. A repair takes the place of the broken
-   * snapshot.
+   * Returns the entry of a snapshot that is being committed. A snapshot that a repair creates
+   * inherits the name, job and image of the broken snapshot.
    */
   public static CatalogEntry of(ClusterState state, Snapshot snapshot) {
     SnapshotId id = snapshot.snapshotId();

@@ -163,9 +163,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Whether the region has lost its image of the version, or a rule is replacing that image. A rule
-   * does so also outside of its regions, for example where the versions are imported. After a
-   * restore, that region has no lost image of the versions that are newer than the backup.
+   * Whether the replication rule should restore this version in the region, even if the rule does
+   * not cover the region. True if the region's image is lost or is being replaced. Without an
+   * image, true if the region has lost an older version that was imported there, because a restored
+   * backup has no record of the newer lost images.
    */
   public boolean isRefilled(VersionId version, RegionId region) {
     return in(version, region)
@@ -199,9 +200,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Returns the regions that keep a rollback from going to a version: the required ones that would
-   * lose their only released version, or all of its regions if none can use it. A region that is
-   * merely behind is no obstacle, because the release did not wait for it either.
+   * Returns the regions that block a rollback to this version: the required regions that would be
+   * left without any released version. If the version has no usable image at all, returns all
+   * regions that have an image of it.
    */
   public List<RegionId> rollbackObstacles(VersionId version, List<RegionId> required) {
     if (images(version).noneMatch(this::isUsable)) {
@@ -244,14 +245,17 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
         .flatMap(image -> image.build(state).stream());
   }
 
-  /** Like {@link #builds}, but includes the unverified build of an unfinished import. */
+  /**
+   * Returns the builds of the version's images, including the unverified build of an unfinished
+   * import.
+   */
   public Stream<Build> claimedBuilds(VersionId version) {
     return images(version).flatMap(image -> image.build(state).stream());
   }
 
   /**
-   * Returns the signatures that fit all of the version's images. ECS clients can change the boot
-   * facts of one.
+   * Returns the publisher signatures that are valid for every image of the version. The images can
+   * differ, because the ECS API can change the boot facts of a single image.
    */
   public Stream<PublisherSignature> signatures(Version version) {
     return version.signatures().stream()
@@ -266,7 +270,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return rule().filter(rule -> !isAcceptedBy(rule, version)).isPresent();
   }
 
-  /** Returns the version and all that have or claim its build, the oldest first. */
+  /**
+   * Returns this version and all other versions with the same build, including unfinished imports,
+   * oldest first.
+   */
   public List<Version> equalTo(Version version) {
     List<Build> own = normalBuilds(version.id()).toList();
     return newestFirst()
@@ -282,7 +289,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return claimedBuilds(version).map(Build::normalized).distinct();
   }
 
-  /** Maps each version that has or claims the build of an earlier one to the earliest. */
+  /**
+   * Maps each version that repeats an earlier version's build to the earliest version with that
+   * build. Includes unfinished imports.
+   */
   public Map<VersionId, VersionId> duplicates() {
     Map<Build, VersionId> firsts = new HashMap<>();
     Map<VersionId, VersionId> repeats = new HashMap<>();
@@ -297,8 +307,8 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Returns the versions with this digest. {@code NAME@DIGEST} means the first: the newest, but an
-   * unsigned one only if there is no other.
+   * Returns the versions with this digest, newest first, but with unsigned versions last. {@code
+   * NAME@DIGEST} resolves to the first result.
    */
   public Stream<Version> withDigest(ImageDigest digest) {
     return newestFirst()
@@ -322,9 +332,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   }
 
   /**
-   * Whether a version has the signature that the rule requires. A version that was refused once
-   * stays refused under a rule without keys, because a restore or a rebuild may only have lost
-   * them.
+   * Whether a version has the signature that the rule requires. If the rule trusts no keys, a
+   * version that is marked {@code UNSIGNED} is still rejected, because the rule may have lost its
+   * keys in a restore or rebuild.
    */
   public boolean isAcceptedBy(ReplicationRule rule, Version version) {
     return rule.trust().isEmpty()

@@ -42,14 +42,18 @@ public final class AccessKeyIndex {
     return Optional.ofNullable(owners.get(accessKeyId));
   }
 
-  /** The accounts with the key of a Kafka producer. Do not keep the set after the read. */
+  /**
+   * Returns the accounts that have an access key for a Kafka producer. The set is a live view,
+   * valid only until the state changes.
+   */
   public Set<AccountId> withProducers() {
     return Collections.unmodifiableSet(producing);
   }
 
   /**
-   * Whether the journal should record this use. It also does if the recorded time is far in the
-   * future, because that came from a wrong clock.
+   * Whether this use of an access key should be written to the journal: true unless the recorded
+   * use is within {@link AccessKeyUse#PRECISION} of it. So a future timestamp from a wrong clock is
+   * also overwritten.
    */
   public boolean isNewUse(String accessKeyId, Instant at) {
     return ownerOf(accessKeyId).isPresent()

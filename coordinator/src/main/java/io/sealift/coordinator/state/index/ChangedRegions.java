@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The regions with work that has changed since the engine last asked. An undone change counts, too.
- * So the engine need not look at the other regions.
+ * Tracks the regions in which tasks, targets or settings have changed since the last {@link #take},
+ * so that the engine can skip all other regions. Changes that were rolled back also count.
  */
 public final class ChangedRegions {
   private Set<RegionId> regions = new LinkedHashSet<>();
@@ -41,7 +41,7 @@ public final class ChangedRegions {
     }
   }
 
-  /** Returns the regions and forgets them. Only the engine may call it. */
+  /** Returns the changed regions, and clears the set. Only the engine may call this method. */
   public Set<RegionId> take() {
     Set<RegionId> taken = regions;
     regions = new LinkedHashSet<>();

@@ -16,9 +16,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A sorted set for millions of items, most of which arrive in order. A change moves only the items
- * of one short list. A {@code TreeSet} needs ten times the memory, and cannot skip to a page. Only
- * {@link #add} and {@link #remove} change it. Not thread-safe.
+ * A sorted set for millions of items, most of which arrive in order. Items are stored in short
+ * sorted lists (chunks), so an insertion shifts only one chunk. A {@code TreeSet} needs ten times
+ * the memory, and has no access by index for paging. Only {@link #add} and {@link #remove} modify
+ * the set. Not thread-safe.
  */
 final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   static final int MOST_IN_CHUNK = 512;
@@ -35,7 +36,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     this.order = order;
   }
 
-  /** Adds an item, or replaces the item with the same place in the order. Always returns true. */
+  /** Adds an item, or replaces the item that compares equal to it. Always returns true. */
   @Override
   public boolean add(T item) {
     changes++;
@@ -59,7 +60,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return true;
   }
 
-  /** Removes the item with the same place in the order. */
+  /** Removes the item that compares equal to the given one. */
   @Override
   @SuppressWarnings("unchecked") // As in a TreeSet, the comparator refuses other types.
   public boolean remove(Object removed) {
@@ -86,7 +87,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
   private int chunkOf(T item) {
     int low = 0;
     int high = chunks.size() - 1;
-    // The first guess is the last chunk.
+    // Binary search that probes the last chunk first, because most items are appended.
     for (int guess = high; low < high; guess = (low + high + 1) / 2) {
       if (order.compare(chunks.get(guess).get(0), item) <= 0) {
         low = guess;
@@ -97,7 +98,10 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
     return low;
   }
 
-  /** Returns the same as {@link Collections#binarySearch}. */
+  /**
+   * Returns the item's index in the chunk, or {@code -(insertion point) - 1} if it is absent, like
+   * {@link Collections#binarySearch}.
+   */
   private int placeIn(List<T> chunk, T item) {
     return chunk.isEmpty() || order.compare(chunk.get(chunk.size() - 1), item) < 0
         ? -chunk.size() - 1

@@ -28,7 +28,10 @@ public final class ContentIndex {
    */
   private static final int INDEXED_SAMPLES = 32;
 
-  /** The newest snapshots that a search returns for each sample. Rare samples find the old ones. */
+  /**
+   * The maximum number of snapshots, newest first, that a search returns for each sketch sample.
+   * Older snapshots are still found through samples that few snapshots share.
+   */
   private static final int PER_SAMPLE = 8;
 
   private static final int PER_DIGEST = 100;
@@ -85,12 +88,18 @@ public final class ContentIndex {
                             new SketchSampleKey(account, region, number, sketch.sample(number))));
   }
 
-  /** Returns snapshots of the region with the disk's digest: the account's first, then all. */
+  /**
+   * Returns snapshots in the region that have the disk's digest: first the account's own, then
+   * those of other accounts.
+   */
   public Stream<Snapshot> equalIn(AccountId account, RegionId region, Snapshot disk) {
     return newest(contents(account, region, disk), PER_DIGEST);
   }
 
-  /** Returns snapshots of the account in the region that share a sample with the disk. */
+  /**
+   * Returns the account's snapshots in the region that are probably similar to the disk, because
+   * their sketches have a sample in common.
+   */
   public Stream<Snapshot> similarIn(AccountId account, RegionId region, Snapshot disk) {
     return newest(samples(account, region, disk), PER_SAMPLE);
   }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the outcomes of commands, the request tokens, and the ended jobs and operations,
- * the oldest first.
+ * Indexes the records that expire, oldest first: command outcomes, request tokens, and ended jobs
+ * and operations.
  */
 public final class ExpiryIndex {
   private final Entities state;
@@ -116,13 +116,15 @@ public final class ExpiryIndex {
    * Returns the keys of the request tokens that are older than this time, except of running jobs.
    */
   public Stream<String> requestsBefore(Instant time) {
-    // heldRequests has one token for each running job, but a few jobs have a second one.
+    // Filter out tokens of running jobs here too: only a job's original token is set aside in
+    // heldRequests, and some jobs have a second token.
     return before(requests, time)
         .filter(key -> state.find(AcceptedRequest.class, key).flatMap(this::runningJob).isEmpty());
   }
 
   /**
-   * Returns the keys of the jobs and operations that ended before this time. A stack keeps its job.
+   * Returns the keys of the jobs and operations that ended before this time. Excludes jobs that a
+   * {@link Stack} record still refers to.
    */
   public Stream<String> endedBefore(Instant time) {
     return before(ended, time);

@@ -91,7 +91,10 @@ public final class ImageIndex {
   private final Map<SnapshotId, Set<ImageId>> users = new HashMap<>();
   private final Map<KeyReference, Set<ImageId>> underKey = new HashMap<>();
 
-  /** The bucket status of each image with an unusable key or a withdrawn version. */
+  /**
+   * The status under which an image is indexed, if an unusable key or a withdrawn version overrides
+   * its stored status.
+   */
   private final Map<ImageId, ImageStatus> otherStatuses = new HashMap<>();
 
   ImageIndex(Entities state, ShareIndex shareIndex, NameIndex nameIndex) {
@@ -106,7 +109,8 @@ public final class ImageIndex {
     } else if (before instanceof Share || after instanceof Share) {
       shareChanged((Share) before, (Share) after);
     } else if (after instanceof Snapshot snapshot && UnusableReason.lacksKey(state, snapshot)) {
-      // A replay may read an image before its snapshot, so the image's status may change now.
+      // Re-index the snapshot's images: a journal replay may have read them before this snapshot,
+      // and its missing key changes their status.
       reshelve(usingSnapshot(snapshot.snapshotId()));
     } else if (isWithdrawn(before) != isWithdrawn(after)) {
       VersionId id = ((Version) Objects.requireNonNullElse(after, before)).id();
@@ -141,7 +145,7 @@ public final class ImageIndex {
     covered.forEach(image -> add(image, ImageProfile.of(state, image.imageId())));
   }
 
-  /** A share takes effect only when the image is finished. */
+  /** Returns the shares that give access to the image. An unfinished image has none. */
   private List<Share> sharesInEffect(Image image) {
     return image.isFinished() ? shareIndex.of(image) : List.of();
   }
@@ -207,7 +211,8 @@ public final class ImageIndex {
   }
 
   /**
-   * Returns the buckets that list the image. A duplicate does no harm, because buckets are sets.
+   * Returns the keys of the index buckets that contain the image: one for its owner, and one for
+   * each account that it is shared with.
    */
   private List<BucketKey> shelves(Image image, ImageProfile profile) {
     ImageStatus status =
@@ -224,7 +229,7 @@ public final class ImageIndex {
 
   /**
    * Returns the images of a region that the account sees, filtered by relation and status, newest
-   * first. The result is a live view of this index: do not keep it after the read.
+   * first. The list is a view of this index, valid only until the state changes.
    */
   public List<Image> seenBy(
       AccountId viewer,
@@ -262,7 +267,11 @@ public final class ImageIndex {
     return regions.getOrDefault(region, Map.of());
   }
 
-  /** Returns the statuses of the buckets that hold the images of these statuses. */
+  /**
+   * Translates the requested statuses to those under which the images are indexed. They differ
+   * while the region's store or key ring is missing, because such an outage does not re-index
+   * images.
+   */
   private Collection<ImageStatus> stored(RegionId region, Collection<ImageStatus> statuses) {
     EnumSet<ImageStatus> stored = EnumSet.noneOf(ImageStatus.class);
     stored.addAll(statuses);
@@ -295,8 +304,8 @@ public final class ImageIndex {
   }
 
   /**
-   * Returns the images in a region that these accounts own, of one status, oldest first. Do not
-   * keep the list after the read.
+   * Returns the images in a region that these accounts own, of one status, oldest first. The list
+   * is valid only until the state changes.
    */
   public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, ImageStatus status) {
     return new MergedList<>(

@@ -41,7 +41,8 @@ public final class JobIndex {
   }
 
   /**
-   * Returns the account's jobs in these states, newest first. Do not keep the list after the read.
+   * Returns the account's jobs in these states, newest first. The list is valid only until the
+   * state changes.
    */
   public List<CopyJob> newest(AccountId account, Collection<JobState> states) {
     return new MergedList<>(

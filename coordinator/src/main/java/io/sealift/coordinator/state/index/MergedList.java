@@ -11,7 +11,8 @@ import java.util.PriorityQueue;
 
 /**
  * A lazy k-way merge of sorted collections into one sorted list. It merges them only as far as it
- * is read, so a page does not visit the items after it. Confined to one read of the state.
+ * is read, so a page does not visit the items after it. Valid only while the underlying collections
+ * are unchanged.
  */
 public final class MergedList<T> extends AbstractList<T> {
   private record Head<T>(T item, Iterator<T> rest) {}
@@ -20,7 +21,7 @@ public final class MergedList<T> extends AbstractList<T> {
   private final PriorityQueue<Head<T>> heads;
   private final int size;
 
-  /** Each of the parts must already have this order. */
+  /** Creates the merged list. Each of the {@code parts} must already be sorted by {@code order}. */
   public MergedList(List<? extends Collection<T>> parts, Comparator<T> order) {
     heads = new PriorityQueue<>(Comparator.comparing(Head::item, order));
     size = parts.stream().mapToInt(Collection::size).sum();

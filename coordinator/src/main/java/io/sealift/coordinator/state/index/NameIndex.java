@@ -96,14 +96,14 @@ public final class NameIndex {
     return SetMultimaps.of(images, version);
   }
 
-  /** Returns the numbers that have an image, the highest first. */
+  /** Returns the name's version numbers that have at least one image, highest first. */
   public Stream<Integer> numbers(ImageNameId nameId) {
     return SetMultimaps.descending(numbers, nameId);
   }
 
   /**
-   * Returns an account's names that have an image, in alphabetical order. Do not keep the list
-   * after the read.
+   * Returns an account's names that have an image, in alphabetical order. The list is valid only
+   * until the state changes.
    */
   public List<ImageNameId> of(AccountId account) {
     @Nullable ChunkedSortedSet<ImageNameId> own = names.get(account);
@@ -116,7 +116,8 @@ public final class NameIndex {
   }
 
   /**
-   * Returns the names with a rule that have changed, and forgets them. Only the engine may call it.
+   * Returns the image names with a replication rule that have changed since the last call, and
+   * clears that set. Only the engine may call this method.
    */
   public Set<ImageNameId> takeChanged() {
     Set<ImageNameId> taken = changed;

@@ -70,12 +70,14 @@ public final class OpenWorkIndex {
     } else if (before instanceof Operation || after instanceof Operation) {
       operationChanged((Operation) before, (Operation) after);
     } else if (before instanceof SealedSegment sealed && after == null) {
-      // Either the snapshot was committed, or a change was undone.
+      // A finished segment's record was removed by a commit or a rollback, so invalidate the cached
+      // set of pending segments.
       forgetPending(sealed.snapshotId());
     } else if (before instanceof Snapshot old
         && after instanceof Snapshot changed
         && !old.source().equals(changed.source())) {
-      // Each source lists its own segments, and a faulty one may have left some out.
+      // The copy's source has changed, so recompute the pending segments: a faulty earlier source
+      // may have omitted some.
       forgetPending(changed.snapshotId());
     } else if (after instanceof SealedSegment sealed) {
       pendingOf(sealed.snapshotId())
@@ -129,7 +131,8 @@ public final class OpenWorkIndex {
     after.snapshots().forEach(snapshot -> owners.put(snapshot, after.id()));
     OpenTarget entry = open.computeIfAbsent(after.id(), id -> new OpenTarget(after));
     entry.target = after;
-    // The set is rebuilt on the next read.
+    // If the target has new snapshots, invalidate its cached set of pending segments. The next read
+    // rebuilds the set.
     if (before == null || !before.snapshots().equals(after.snapshots())) {
       entry.pending = null;
     }
@@ -245,7 +248,10 @@ public final class OpenWorkIndex {
     return Math.min(target.bytesTotal(), sum);
   }
 
-  /** Returns the most plain bytes that the segment can add when it is finished. */
+  /**
+   * Returns the segment's length in plain bytes, or 0 if it is already finished. This is the most
+   * that the segment can still add to the progress.
+   */
   public long openBytes(CopyTask.Segment work) {
     return segmentIndex.of(work.snapshotId()).containsKey(work.segment())
         ? 0

@@ -60,12 +60,15 @@ public final class ReferenceIndex {
 
   private final Entities state;
 
-  /** The keys of the entities that have each reference. */
+  /**
+   * Maps each referenced object, such as an account or a copy's source, to the journal keys of the
+   * entities that refer to it.
+   */
   private final Map<Object, Set<String>> referrers = new HashMap<>();
 
   /**
-   * The snapshots with a resource group in their profile. A profile does not name its account, so
-   * the value is empty while the snapshot is missing.
+   * The resource group of each snapshot that has one. The value is empty while only the snapshot's
+   * profile is loaded, because the group's account comes from the snapshot's own record.
    */
   private final Map<SnapshotId, Optional<Group>> snapshotGroups = new HashMap<>();
 
@@ -170,8 +173,8 @@ public final class ReferenceIndex {
   }
 
   /**
-   * Records the keys of a job's source snapshots, which matter only while the job runs. A replay
-   * may read the job before its snapshots.
+   * Updates the index of source snapshots by encryption key when a job starts or ends. A snapshot
+   * is indexed only while a running job copies it.
    */
   private void updateSources(@Nullable Entity entity) {
     if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
@@ -203,7 +206,10 @@ public final class ReferenceIndex {
         .filter(target -> !target.state().isEnd());
   }
 
-  /** Returns the open targets that copy an image, a snapshot or from a region, ordered by job. */
+  /**
+   * Returns the unfinished targets that read from this source, ordered by job. The source is the id
+   * of an image, a snapshot or a region.
+   */
   public Stream<TargetCopy> copiesOf(ComparableId<?> source) {
     return openTargets(new Source(source));
   }
@@ -233,7 +239,7 @@ public final class ReferenceIndex {
     return referring(TargetCopy.class, region);
   }
 
-  /** Returns the open targets that have this key, or a source with this key. */
+  /** Returns the unfinished targets that use this encryption key for their copy or their source. */
   public Stream<TargetCopy> targetsOf(KeyReference key) {
     return Stream.concat(
             referring(TargetCopy.class, key),
@@ -250,7 +256,7 @@ public final class ReferenceIndex {
     return referrers.containsKey(region) || referrers.containsKey(new Source(region));
   }
 
-  /** Returns the repair of which this job is the last try. */
+  /** Returns the repair record that has this job as its most recent try, if any. */
   public Optional<Repair> repairBy(CopyJobId job) {
     return referring(Repair.class, job).findFirst();
   }
@@ -260,12 +266,15 @@ public final class ReferenceIndex {
     return referrers.containsKey(new Group(account, group));
   }
 
-  /** Whether a stack has this name. Deleted stacks do not count. */
+  /** Whether the account has an undeleted {@link Stack} with this name in the region. */
   public boolean hasStack(AccountId account, String region, String name) {
     return referrers.containsKey(new StackName(account, region, name));
   }
 
-  /** Counts the account's stacks, including the deleted ones that are still shown. */
+  /**
+   * Counts the account's {@link Stack} records, including recently deleted ones that are still
+   * listed.
+   */
   public int stacksOf(AccountId account) {
     return referrers.getOrDefault(new StacksOfAccount(account), Set.of()).size();
   }
@@ -283,7 +292,10 @@ public final class ReferenceIndex {
     return referring(KeyAlias.class, new AliasesOfKey(key)).toList();
   }
 
-  /** Returns the snapshot that an unfinished one will replace. Empty unless a repair creates it. */
+  /**
+   * Returns the damaged or lost snapshot that the given snapshot will replace. Empty unless a
+   * repair job is creating the given snapshot.
+   */
   public Optional<Snapshot> replacedBy(Snapshot unfinished) {
     return repairBy(unfinished.jobId()).flatMap(repair -> state.snapshot(repair.snapshotId()));
   }

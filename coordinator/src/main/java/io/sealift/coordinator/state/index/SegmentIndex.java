@@ -66,8 +66,8 @@ public final class SegmentIndex {
   }
 
   /**
-   * Returns the receipts by segment number. Segments without data have no receipt, and a committed
-   * snapshot has none at all.
+   * Returns the agents' receipts for a snapshot's finished segments, by segment number. Segments
+   * without data have no receipt. The map is empty once the snapshot is committed.
    */
   public NavigableMap<Integer, SegmentReceipt> of(SnapshotId snapshotId) {
     @Nullable SegmentTotals sealed = snapshots.get(snapshotId);
@@ -92,7 +92,9 @@ public final class SegmentIndex {
         .orElseGet(() -> sealed(snapshotId).storedBytes);
   }
 
-  /** Like {@link #storedBytes}, but works for a snapshot that was removed from the state. */
+  /**
+   * Returns the snapshot's stored bytes, even if its record has just been removed from the state.
+   */
   long storedBytesOf(Snapshot snapshot) {
     return snapshot
         .committed()
@@ -123,16 +125,17 @@ public final class SegmentIndex {
   }
 
   /**
-   * The manifest's sizes count as soon as it exists, although a reader may still see segment
-   * records that are about to be removed.
+   * Returns the summary of the snapshot's manifest, if it is committed. Its sizes take precedence
+   * over segment records that have not been removed yet.
    */
   private Optional<CommittedSnapshot> committed(SnapshotId snapshotId) {
     return state.snapshot(snapshotId).flatMap(Snapshot::committed);
   }
 
   /**
-   * Returns the bytes that a running copy has received for a snapshot; 0 for an import. They are
-   * added to the month's total when the copy succeeds or fails.
+   * Returns the bytes that a running copy has received for a snapshot; 0 for an import. These bytes
+   * are not yet in the region's monthly traffic total, which is updated when the copy succeeds or
+   * fails.
    */
   public long uncountedTraffic(SnapshotId snapshotId) {
     boolean isRunningCopy =

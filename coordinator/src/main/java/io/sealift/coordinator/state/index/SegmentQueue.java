@@ -29,15 +29,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the targets with a segment that may be handed out, in a fair order: between
- * accounts, then by priority, then between an account's targets, then by age. With it, choosing a
- * segment takes no longer when there are more targets.
+ * A fair queue that selects the target to get the next segment task in each region. It prefers the
+ * account with the fewest tasks, then the highest priority, then the target with the fewest tasks,
+ * then the oldest target. Selection does not scan all targets.
  */
 public final class SegmentQueue {
   /**
-   * When an outage blocks this many segments of a target, no further ones are handed out, so the
-   * outage occupies only one slot. With fewer, the fault may be in these segments alone, so the
-   * others continue.
+   * The number of a target's tasks that an outage must block before the target gets no new tasks.
+   * Below this number, the fault may affect only those segments, so the others continue.
    */
   private static final int SEVERAL = 3;
 
@@ -56,7 +55,10 @@ public final class SegmentQueue {
     }
   }
 
-  /** An account's rank in a region: few tasks first, then by its best target. */
+  /**
+   * An account's sort key in a region's queue: accounts with fewer tasks come first, and ties are
+   * broken by their first queued target.
+   */
   private record Rank(int tasks, Candidate best) implements Comparable<Rank> {
     @Override
     public int compareTo(Rank other) {
@@ -66,7 +68,10 @@ public final class SegmentQueue {
     }
   }
 
-  /** The kind of a target's next task. Each kind has its own queue. */
+  /**
+   * Classifies a target's next task: without a rate limit, the first task of a rate-limited target,
+   * or a further one. Each kind has its own queue.
+   */
   private enum Kind {
     FREE,
     FIRST_LIMITED,
@@ -78,7 +83,7 @@ public final class SegmentQueue {
     return queues.computeIfAbsent(kind, unused -> new TreeSet<>());
   }
 
-  /** A target that is being created, as it was when this index last looked at it. */
+  /** The cached scheduling state of a target that is transferring data. */
   private record RunningTarget(
       AccountId account, boolean isLimited, boolean isQueued, Candidate candidate) {
     static RunningTarget unseen(TargetCopy target) {
@@ -166,8 +171,8 @@ public final class SegmentQueue {
   private final TreeMap<RegionId, RegionQueue> regions = new TreeMap<>();
 
   /**
-   * The targets being created that have changed since this index last looked at them. A hash table
-   * would stay large after a replay, and each look would walk through all of it.
+   * The running targets with a queue entry that must be recomputed. This is a tree, because a hash
+   * table would stay large after a journal replay, and be slow to iterate.
    */
   private final Set<TargetId> changed = new TreeSet<>();
 
@@ -234,7 +239,8 @@ public final class SegmentQueue {
    * segment.
    *
    * @param mostLimited how many tasks the targets with a rate limit may have together
-   * @param besideSlots how many more they may have, but only as the first task of a target
+   * @param besideSlots how many tasks beyond {@code mostLimited} are allowed for rate-limited
+   *     targets that have no task yet
    */
   public Optional<TargetId> next(RegionId region, int mostLimited, int besideSlots) {
     lookAgain();
@@ -244,7 +250,8 @@ public final class SegmentQueue {
       if (next.isEmpty() || !workIndex.pending(next.get()).isEmpty()) {
         return next;
       }
-      // The target is queued again when one of its tasks changes.
+      // Dequeue the target, because it has no pending segment. It is queued again when one of its
+      // tasks changes.
       replace(next.get(), Objects.requireNonNull(creating.get(next.get())).withoutSegments());
     }
     return Optional.empty();
@@ -266,10 +273,12 @@ public final class SegmentQueue {
   }
 
   /**
-   * Whether another segment may be published. Segments of jobs with their own rate limit may leave
-   * most of the region's rate unused.
+   * Whether the region's bandwidth limit allows another segment task. Tasks of jobs with their own
+   * rate limit do not count towards {@link RegionRate#segmentsAtOnce}, because they may use little
+   * bandwidth.
    *
-   * @param places how many slow segments the agents can run, and still take other tasks
+   * @param places how many throttled segments the agents can run while keeping slots for other
+   *     tasks
    */
   public boolean hasRoom(RegionRate limit, int places) {
     int published = workIndex.dispatchedSegments(limit.region());

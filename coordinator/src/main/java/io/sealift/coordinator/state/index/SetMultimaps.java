@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 final class SetMultimaps {
   private SetMultimaps() {}
 
-  /** Returns a key's group in order. */
+  /** Returns the values for a key, in ascending order. */
   static <K, V> Set<V> of(Map<K, Set<V>> groups, K key) {
     @Nullable Set<V> group = groups.get(key);
     return group == null ? Set.of() : Collections.unmodifiableSet(group);
   }
 
-  /** Returns a key's group in reverse order. */
+  /** Returns the values for a key, in descending order. */
   static <K, V> Stream<V> descending(Map<K, Set<V>> groups, K key) {
     @Nullable Set<V> group = groups.get(key);
     return group instanceof NavigableSet<V> sorted
@@ -28,8 +28,8 @@ final class SetMultimaps {
   }
 
   /**
-   * Adds a value. Almost all groups have only one. They get no tree, which needs five times the
-   * memory.
+   * Adds a value for a key. Most keys have a single value, which is stored as an immutable
+   * singleton set, because a {@code TreeSet} needs five times the memory.
    */
   static <K, V extends Comparable<V>> void add(Map<K, Set<V>> groups, K key, V value) {
     @Nullable Set<V> known = groups.put(key, Set.of(value));

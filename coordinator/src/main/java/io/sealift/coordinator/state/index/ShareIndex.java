@@ -26,7 +26,10 @@ public final class ShareIndex {
 
   ShareIndex() {}
 
-  /** {@link ImageIndex} calls this, because it needs the shares before and after the change. */
+  /**
+   * Updates the index for a changed share. {@link ImageIndex} calls this method in the middle of
+   * its own update, because it must read the shares both before and after the change.
+   */
   void changed(@Nullable Share before, @Nullable Share after) {
     if (before != null) {
       SetMultimaps.remove(shares, before.subject(), before);
@@ -49,7 +52,10 @@ public final class ShareIndex {
         .flatMap(subject -> naming(subject).stream());
   }
 
-  /** Returns the widest share of each account that sees the image, or will when it is finished. */
+  /**
+   * Returns one share for each account that the image is shared with, even if the image is
+   * unfinished. Prefers a share of the whole name, then of the version, then of the single image.
+   */
   public List<Share> of(Image image) {
     if (shares.isEmpty()) {
       return List.of();
@@ -61,8 +67,9 @@ public final class ShareIndex {
   }
 
   /**
-   * Returns the rights that a ticket needs from shares. They are those of the widest share, because
-   * no narrower one can outlive it.
+   * Returns the access rights on which the reader's ticket for this image depends; none for the
+   * owner. Uses the reader's broadest share (name, then version, then image), because removing it
+   * also removes the narrower shares.
    *
    * @throws RefusedException with {@code NOT_FOUND} if the reader is not the owner, and has no
    *     share

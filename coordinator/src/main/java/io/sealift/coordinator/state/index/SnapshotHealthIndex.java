@@ -81,7 +81,10 @@ public final class SnapshotHealthIndex {
     return first(region, snapshot -> true);
   }
 
-  /** Returns the snapshot with the segment at this position, or else the next one. */
+  /**
+   * Returns the snapshot at which a scrub continues from this cursor: the cursor's own snapshot if
+   * it has segments left, or else the next one by creation time.
+   */
   public Optional<Snapshot> at(RegionId region, Scrub.Position position) {
     return first(
         region,
@@ -105,7 +108,8 @@ public final class SnapshotHealthIndex {
   }
 
   /**
-   * Returns the account's other copies of the same import that have this status.
+   * Returns the account's other snapshots that have this status and descend from the same imported
+   * disk.
    *
    * <p>An equal digest is not enough. An importer and its region together can claim the digest of
    * an image that they may not read, and would then get its bytes as a repair.
@@ -118,8 +122,8 @@ public final class SnapshotHealthIndex {
   }
 
   /**
-   * Returns when the running or the next pass is due. Empty if the scrub is off, or the region is
-   * empty.
+   * Returns when the current or next scrub pass is due to start. Empty if scrubbing is off, or the
+   * region has no snapshots.
    */
   public Optional<Instant> dueAt(Scrub scrub) {
     if (scrub.everySeconds() <= 0) {

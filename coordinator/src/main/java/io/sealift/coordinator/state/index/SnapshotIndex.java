@@ -32,7 +32,10 @@ public final class SnapshotIndex {
   private final Entities state;
   private final Map<RegionId, Map<AccountId, ChunkedSortedSet<Snapshot>>> regions = new HashMap<>();
 
-  /** The snapshots of each disk, by the snapshot that the disk was imported into. */
+  /**
+   * Maps an imported snapshot, which the ECS API shows as a disk, to the snapshots that {@code
+   * CreateSnapshot} has taken of it.
+   */
   private final Map<SnapshotId, Set<SnapshotId>> ofDisks = new HashMap<>();
 
   /** The snapshots of the images that were copied within their own region. */
@@ -87,8 +90,9 @@ public final class SnapshotIndex {
   }
 
   /**
-   * Returns the source of a snapshot that {@code CreateSnapshot} took of a disk. Such a snapshot
-   * was copied alone, within its own region. Only then does it get a profile when it is created.
+   * Returns the snapshot's source if the ECS action {@code CreateSnapshot} created the snapshot.
+   * Such a snapshot is recognised as a copy within one region that has a {@link SnapshotProfile}
+   * and is no part of a copied image.
    */
   public Optional<SnapshotId> takenOf(Snapshot snapshot) {
     Optional<SnapshotId> source = source(snapshot);
@@ -117,7 +121,8 @@ public final class SnapshotIndex {
   }
 
   /**
-   * Returns the account's snapshots in a region, newest first. Do not keep the list after the read.
+   * Returns the account's snapshots in a region, newest first. The list is valid only until the
+   * state changes.
    */
   public List<Snapshot> newest(AccountId account, RegionId region) {
     @Nullable ChunkedSortedSet<Snapshot> snapshots =
@@ -126,8 +131,8 @@ public final class SnapshotIndex {
   }
 
   /**
-   * Returns the account's snapshots in all regions, newest first. Do not keep the list after the
-   * read.
+   * Returns the account's snapshots in all regions, newest first. The list is valid only until the
+   * state changes.
    */
   public List<Snapshot> newest(AccountId account) {
     return new MergedList<>(
@@ -142,7 +147,10 @@ public final class SnapshotIndex {
         .toList();
   }
 
-  /** Returns the snapshots that were {@link #takenOf} this one, ordered by id. */
+  /**
+   * Returns the snapshots that {@code CreateSnapshot} has taken of this imported disk, ordered by
+   * id.
+   */
   public Stream<Snapshot> ofDisk(SnapshotId imported) {
     return ofDisks.getOrDefault(imported, Set.of()).stream()
         .flatMap(id -> state.snapshot(id).stream());

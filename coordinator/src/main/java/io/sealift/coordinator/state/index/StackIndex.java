@@ -20,17 +20,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derived index: the stacks by the time at which they need a decision. All times are the engine's.
+ * Indexes each {@link Stack} (a multi-region copy of the ROS API) by the time of its rollback,
+ * timeout or deletion. All times are in {@code EngineTime}.
  */
 public final class StackIndex {
-  /** A stack with its entry in one of the two queues, if it has one. */
+  /**
+   * A {@link Stack} with its entry in the queue of deadlines or of deleted stacks; the entry is
+   * empty if nothing is scheduled.
+   */
   private record QueuedStack(Stack stack, Optional<TimestampedId<CopyJobId>> entry) {}
 
   private final Entities state;
   private final Map<CopyJobId, QueuedStack> stacks = new HashMap<>();
   private final NavigableSet<TimestampedId<CopyJobId>> deleted = new TreeSet<>();
 
-  /** The stacks that must roll back, and then those with a deadline. */
+  /**
+   * The job ids of {@link Stack}s, ordered by when they time out. Stacks that need an immediate
+   * rollback come first.
+   */
   private final NavigableSet<TimestampedId<CopyJobId>> deadlines = new TreeSet<>();
 
   StackIndex(Entities state) {
@@ -81,12 +88,15 @@ public final class StackIndex {
     return mustRollBack(stack) ? Optional.of(Instant.MIN) : deadline(stack);
   }
 
-  /** Whether the job belongs to a stack. */
+  /** Whether a {@link Stack} (a multi-region copy of the ROS API) owns the job. */
   boolean has(CopyJobId id) {
     return stacks.containsKey(id);
   }
 
-  /** Whether a copy has failed or was cancelled, and the others must therefore be deleted. */
+  /**
+   * Whether all copies of the {@link Stack} must be deleted, because rollback is enabled and one
+   * copy has failed or was cancelled.
+   */
   public boolean mustRollBack(Stack stack) {
     return stack.rollback().equals(Optional.of(Stack.Rollback.ON_FAILURE))
         && targets(stack)
@@ -94,12 +104,18 @@ public final class StackIndex {
             .anyMatch(end -> end.isEnd() && !(end instanceof TargetState.Available));
   }
 
-  /** Returns the open copies that the stack's timeout ends. A retried copy has no timeout. */
+  /**
+   * Returns the unfinished copies to cancel when the {@link Stack} times out. Copies that a user
+   * has retried are exempt.
+   */
   public List<TargetCopy> underTimeout(Stack stack) {
     return targets(stack).filter(target -> !target.state().isEnd() && target.round() == 1).toList();
   }
 
-  /** Returns when the stack's timeout is over; empty if it would end no copy. */
+  /**
+   * Returns when the {@link Stack} times out. Empty if it has no timeout, or no copy that the
+   * timeout applies to.
+   */
   public Optional<Instant> deadline(Stack stack) {
     if (stack.timeoutMinutes().isEmpty() || underTimeout(stack).isEmpty()) {
       return Optional.empty();
@@ -119,7 +135,7 @@ public final class StackIndex {
     return state.job(stack.jobId()).map(state::targets).orElse(List.of()).stream();
   }
 
-  /** Returns the stacks that must roll back, or that have a deadline before this time. */
+  /** Returns each {@link Stack} that needs a rollback, or that times out before this time. */
   public Stream<Stack> dueBefore(Instant time) {
     return before(deadlines, time);
   }
@@ -129,7 +145,7 @@ public final class StackIndex {
     return before(deleted, time);
   }
 
-  /** Returns the time of the last deletion. */
+  /** Returns when a {@link Stack} was last deleted, among those that still have a record. */
   public Optional<Instant> newest() {
     return deleted.isEmpty() ? Optional.empty() : Optional.of(deleted.last().at());
   }

@@ -62,7 +62,10 @@ public final class StateCounts {
     }
   }
 
-  /** Returns null for 0, so that a state without jobs or targets has no entry. */
+  /**
+   * Adds two counts for {@link Map#merge}. Returns null for a sum of 0, which removes the map
+   * entry.
+   */
   private static @Nullable Long sum(Long before, Long more) {
     return before + more == 0 ? null : before + more;
   }
@@ -98,12 +101,15 @@ public final class StateCounts {
     return holdsInRegions.getOrDefault(region, 0L);
   }
 
-  /** The sum of {@link Hold#bytes} for the holds of an access key. */
+  /** Returns the approximate total size of an access key's hold records, in bytes. */
   public long holdBytes(String accessKeyId) {
     return holdBytesOfKeys.getOrDefault(accessKeyId, 0L);
   }
 
-  /** The sum of {@link FollowingHost#bytes} for an account's hosts in a region. */
+  /**
+   * Returns the approximate total size of the stored reports from an account's hosts in a region,
+   * in bytes.
+   */
   public long reportBytes(AccountId account, RegionId region) {
     return reportBytes.getOrDefault(Map.entry(account, region), 0L);
   }

@@ -31,7 +31,7 @@ public final class TargetQueue {
           .thenComparing(QueuedTarget::since)
           .thenComparing(QueuedTarget::id);
 
-  /** The unit that the limit of running targets applies to. */
+  /** An account and a region. The limit of running targets applies to each such pair. */
   private record AccountRegion(AccountId account, RegionId region)
       implements Comparable<AccountRegion> {
     private static final Comparator<AccountRegion> BY_ACCOUNT =
@@ -62,7 +62,10 @@ public final class TargetQueue {
   private final TreeSet<QueuedTarget> imports = new TreeSet<>();
   private final Map<AccountRegion, Integer> running = new HashMap<>();
 
-  /** The places with waiting copies, by their number of running targets. */
+  /**
+   * The account and region pairs that have waiting copies, grouped by their number of running
+   * targets.
+   */
   private final TreeMap<Integer, TreeSet<AccountRegion>> byRunning = new TreeMap<>();
 
   TargetQueue(Entities state) {
@@ -76,7 +79,8 @@ public final class TargetQueue {
     if (after instanceof TargetCopy target) {
       enter(target);
     } else if (after instanceof CopyJob job) {
-      // The job's priority may have changed, or may have been unknown until now.
+      // Requeue the job's waiting targets, because the job's priority may have changed, or may have
+      // been unknown until now.
       for (RegionId region : job.targets()) {
         TargetId id = new TargetId(job.jobId(), region);
         if (queued.containsKey(id)) {

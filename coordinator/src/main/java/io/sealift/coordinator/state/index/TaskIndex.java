@@ -35,7 +35,10 @@ public final class TaskIndex {
   private final NavigableSet<TimestampedId<TaskId>> parked = new TreeSet<>();
   private final Map<TargetId, Outage> outages = new HashMap<>();
 
-  /** For each outage without a published task, the task that tests next whether it is over. */
+  /**
+   * The next probe task of each target that an outage blocks and that has no published task.
+   * Publishing the probe tests whether the outage is over.
+   */
   private final NavigableSet<TimestampedId<TaskId>> tests = new TreeSet<>();
 
   TaskIndex(Entities state) {
@@ -86,8 +89,8 @@ public final class TaskIndex {
   }
 
   /**
-   * Returns the parked tasks that may be published again. During an outage, one task of a target at
-   * a time tests whether the outage is over.
+   * Returns the postponed tasks that are due to be published again. During an outage, only one task
+   * per target is returned, as a probe of whether the outage is over.
    */
   public List<CopyTask> due(Instant time) {
     return Stream.of(parked, tests)

@@ -109,7 +109,10 @@ public final class VaultProtectionIndex {
     return sum(snapshots.getOrDefault(region, Map.of()), owners);
   }
 
-  /** Returns some of the unprotected images. They are the oldest, so the search ends soon. */
+  /**
+   * Returns up to {@code most} images that Vault does not protect. Searches from the oldest image,
+   * because unprotected images are usually the oldest.
+   */
   public List<Image> someUnprotected(RegionId region, Predicate<AccountId> owners, int most) {
     long wanted = Math.min(most, unprotectedImages(region, owners));
     return Stream.of(ImageStatus.values())

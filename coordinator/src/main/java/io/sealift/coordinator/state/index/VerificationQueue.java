@@ -16,12 +16,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Derived index: each region's unfinished verifications, with and without a task. */
+/**
+ * Tracks each region's unfinished image verifications: those that wait in the queue, and those that
+ * were given to agents as tasks.
+ */
 public final class VerificationQueue {
   private final Entities state;
   private final OpenWorkIndex workIndex;
 
-  /** The verifications without a task. */
+  /** The queue entry of each verification that has not started yet, by operation id. */
   private final Map<CopyJobId, TimestampedId<TargetId>> queued = new HashMap<>();
 
   private final Map<RegionId, NavigableSet<TimestampedId<TargetId>>> waiting = new HashMap<>();

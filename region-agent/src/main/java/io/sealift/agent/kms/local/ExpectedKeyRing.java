@@ -18,15 +18,14 @@ import java.util.stream.Stream;
 /**
  * The key ring as the journal knows it, and the rules for a ring that differs from it.
  *
- * <p>The journal learns each change after the ring has it. So a ring that is read after these
- * directives, and has less than they name, comes from a backup.
+ * <p>The journal learns each change after the ring has it. So if a ring is read later than the journal's state, and lacks keys or versions that the journal names, it was restored from a backup.
  */
 record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   boolean accepts(KeyRing ring) {
     return accepted.ringId().equals(Optional.of(ring.ringId()));
   }
 
-  /** Returns the versions that the ring lacks and that were not given up. */
+  /** Returns the key versions that the journal knows but the ring lacks, except those already declared lost. */
   List<MissingKey> missing(KeyRing ring) {
     List<MissingKey> missing = new ArrayList<>();
     for (KeyKnown known : keys) {
@@ -58,7 +57,7 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
                                 own.revision() > known.revision()
                                     || own.version() > known.version())
                         .stream());
-    // The journal shows a destroyed key with all versions lost.
+    // Find the keys that the ring has destroyed without the journal knowing it yet. The journal records a destruction by marking all versions of the key as lost.
     List<KeyId> destroyed =
         Stream.concat(
                 keys.stream()
@@ -117,7 +116,7 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring without the keys that are past their waiting period. The journal must show the
+   * Returns the ring without the keys for which the scheduled deletion time has passed. The journal must show the
    * same deletion, because a ring from a backup may hold one that was cancelled.
    *
    * @param certain a lower bound of the current time
@@ -137,8 +136,7 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   }
 
   /**
-   * Returns the ring with a new version for each key that has lost its newest version for good. The
-   * numbers of lost versions stay empty.
+   * Returns the ring with a new version for each key that has lost its newest version for good. Lost versions keep their numbers, without key material.
    */
   KeyRing withSuccessors(KeyRing ring, Instant now, Supplier<byte[]> newMaterial) {
     KeyRing changed = ring;

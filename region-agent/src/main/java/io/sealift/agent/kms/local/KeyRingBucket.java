@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The files of a key ring below {@code keys/} in the region's bucket. This object guards its cache.
+ * The files of a key ring below {@code keys/} in the region's bucket. Reads are cached. Thread-safe.
  */
 final class KeyRingBucket implements KeyRingStorage {
   static final String PREFIX = SharedFiles.KEYS;

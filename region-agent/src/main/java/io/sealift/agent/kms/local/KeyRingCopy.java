@@ -85,7 +85,7 @@ public final class KeyRingCopy {
   }
 
   /**
-   * Like {@link #find}, for a key ring that must exist.
+   * Reads and decrypts the key ring at this location, which must exist.
    *
    * @throws IOException if there is no ring, or it does not open
    */
@@ -94,7 +94,7 @@ public final class KeyRingCopy {
   }
 
   /**
-   * Opens the result of {@link #files}, with the location's external master key if necessary.
+   * Decrypts a key ring from the {@linkplain #files files} in a backup, with the location's external master key if necessary.
    *
    * @throws IOException if the files are damaged, or the password or key does not open them
    */
@@ -106,7 +106,7 @@ public final class KeyRingCopy {
         place);
   }
 
-  /** The content of the files, by name. Without an outer key, they give all keys of the region. */
+  /** Returns the encrypted key ring file and its password file, by file name. Unless Vault protects the ring, they reveal all keys of the region. */
   public Map<String, byte[]> files() {
     return passwords.isEmpty()
         ? Map.of(RING, sealed.clone())
@@ -118,7 +118,7 @@ public final class KeyRingCopy {
     return Hashes.shortName(sealed);
   }
 
-  /** Returns the file of a backup, which this ring has signed. Its content is {@link #files}. */
+  /** Creates a backup of the key ring's {@linkplain #files files}, encrypted to the recovery key and signed with the ring's backup signing key. */
   public byte[] sealTo(PublicRecoveryKey key, Instant now) throws IOException {
     var label = new SealedBackup.Label(Optional.of(region()), ringId().value(), state(), now);
     return SealedBackup.seal(

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a key ring in a directory, which the agents of one region may share. Writers hold
- * the file {@code lock}. Readers need no lock: they read a file again when it has changed. This
- * object guards its cache.
+ * the file {@code lock}. Readers need no lock: they read a file again when it has changed. Thread-safe.
  */
 final class KeyRingDirectory implements KeyRingStorage {
   private static final int MAX_LENGTH = 128 << 20;
@@ -40,7 +39,7 @@ final class KeyRingDirectory implements KeyRingStorage {
     this.directory = directory;
   }
 
-  /** Returns a text that changes when the file does. */
+  /** Returns a stamp for detecting changes of the file: its inode, modification time and size. */
   static String stamp(Path file) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
     return attributes.fileKey()
@@ -72,7 +71,7 @@ final class KeyRingDirectory implements KeyRingStorage {
     return Optional.of(content);
   }
 
-  /** Whether the files that were read will survive a power cut. If not, they must only decrypt. */
+  /** Whether the files that were read will survive a power cut. If not, their keys must not be used to encrypt new data. */
   synchronized boolean isDurable() throws IOException {
     isDurable = isDurable || Directories.syncIfWritable(directory);
     return isDurable;
@@ -98,7 +97,7 @@ final class KeyRingDirectory implements KeyRingStorage {
     }
   }
 
-  /** Removes a ring that is now in the bucket. */
+  /** Deletes the local key ring file, after the ring was migrated to the S3 bucket. */
   void removeRing() throws IOException {
     Files.deleteIfExists(directory.resolve(RING));
     Directories.syncStrictly(directory);

@@ -20,11 +20,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an outer key, the
+ * The format of a key ring: JSON, encrypted by a {@link PasswordCipher}. With an {@link ExternalMasterKey}, the
  * password is random, and the file starts with a line that holds it, encrypted by that key.
  *
- * <p>Remembers the last seal, because deriving it is slow, and because a ring keeps its iterations
- * as long as it keeps its password. For one thread at a time, except {@link #outerProblem}.
+ * <p>Caches the last cipher, because key derivation is slow, and so that a ring keeps its iteration count until its password changes. For one thread at a time, except {@link #outerProblem}.
  */
 final class KeyRingFile {
   static final int MAX_KEYS = 10_000;
@@ -58,17 +57,17 @@ final class KeyRingFile {
     newest = PasswordCipher.withNewSalt(password, random);
   }
 
-  /** Returns why the outer key would not open the ring at the next start. */
+  /** Returns why the {@link ExternalMasterKey} could not decrypt the key ring at the agent's next start, or empty if there is no such problem. */
   Optional<String> outerProblem() {
     OuterPassword known = outerPassword;
     return known == null ? Optional.empty() : outer.orElseThrow().problem(known.line(), CONTEXT);
   }
 
   /**
-   * Opens a file. One with an outer key needs no passwords.
+   * Decrypts and parses a key ring file. A file that an {@link ExternalMasterKey} protects needs no passwords.
    *
-   * @throws GeneralSecurityException if the file is damaged, or has another password or outer key
-   * @throws KmsException in an outage of the outer key
+   * @throws GeneralSecurityException if the file is damaged, or has another password or master key
+   * @throws KmsException in an outage of Vault
    */
   KeyRing open(byte[] file, List<String> passwords)
       throws IOException, GeneralSecurityException, KmsException {
@@ -133,7 +132,7 @@ final class KeyRingFile {
         () -> new GeneralSecurityException("the password is wrong, or the file is damaged"));
   }
 
-  /** Returns the file of a ring, under the outer key or else under the first password. */
+  /** Serializes the key ring, and encrypts it under the {@link ExternalMasterKey} if there is one, or else under the first password. */
   byte[] seal(KeyRing ring, KeyRingPasswords passwords) throws IOException, KmsException {
     if (outer.isEmpty()) {
       return encrypt(ring, passwords.all().get(0));

@@ -62,7 +62,7 @@ public final class KeyRingLocation {
     this.clock = clock;
   }
 
-  /** Why a region in a bucket can have only one agent. Empty if its ring is shared there. */
+  /** Returns why a region that stores its data in an S3 bucket can have only one agent. Empty if its agents can share the key ring through the bucket. */
   public static Optional<String> whyNotShared(boolean hasConditionalWrites, boolean hasVault) {
     if (!hasConditionalWrites) {
       return Optional.of("its S3 server does not keep the conditions of writes");
@@ -77,7 +77,7 @@ public final class KeyRingLocation {
     return new KeyRingLocation(settings, store, new SimpleMeterRegistry(), new MonotonicClock());
   }
 
-  /** A directory that holds the ring and its password. */
+  /** Returns the location for a local directory that holds the ring and its password. */
   public static KeyRingLocation in(Path directory) {
     return of(KeySettings.in(directory), Optional::empty);
   }
@@ -91,7 +91,7 @@ public final class KeyRingLocation {
     return files() instanceof KeyRingBucket;
   }
 
-  /** Returns the key service with the outer key, if the region has one. */
+  /** Decorates the key service so that it also encrypts with the {@link ExternalMasterKey}, if the region has one. */
   Kms protect(Kms inner) {
     return outer.<Kms>map(key -> new DoubleWrappingKms(inner, key, clock)).orElse(inner);
   }
@@ -112,7 +112,7 @@ public final class KeyRingLocation {
     } catch (StoreException e) {
       throw KmsException.outage(String.valueOf(e.getMessage()));
     }
-    // An agent that lacks the settings for Vault must be refused, and not use an old local ring.
+    // If the bucket holds a Vault-protected key ring, choose the bucket even without Vault settings. The agent then fails, instead of using a stale local ring.
     boolean hasVault =
         outer.isPresent()
             || (bucket.isPresent()
@@ -147,8 +147,7 @@ public final class KeyRingLocation {
   }
 
   /**
-   * Whether a password may open this file. Never in a bucket, because anyone with an old backup
-   * could write such a ring into the bucket.
+   * Whether this key ring file may be decrypted with a password instead of Vault. Always false in a bucket, where anyone with the password from an old backup could plant a forged ring.
    */
   boolean takesPassword(byte[] sealed) throws KmsException {
     return !ExternalMasterKey.hasSealed(sealed) && !isInBucket();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The passwords of a key ring without an outer key, one per line. Each of them can open the ring,
+ * The passwords of a key ring that Vault does not protect, one per line. Each of them can open the ring,
  * and the first one seals it.
  *
  * <p>The file is read again when it changes. A credential or command is read once. Its passwords
@@ -37,7 +37,7 @@ final class KeyRingPasswords {
     this.file = settings.passwordFile();
   }
 
-  /** Whether the file has the password that seals the ring. */
+  /** Whether the key ring's password comes from the password file, rather than from a systemd credential, a command or Vault. */
   boolean areInFile() {
     return !areSupplied() && settings.vault().isEmpty();
   }
@@ -46,7 +46,7 @@ final class KeyRingPasswords {
     return settings.credential().isPresent() || settings.command().isPresent();
   }
 
-  /** Returns at least one password. */
+  /** Returns all configured passwords, starting with the one that encrypts the ring. The list is never empty. */
   synchronized List<String> all() throws IOException {
     return areSupplied() && !Files.exists(file)
         ? supplied()
@@ -54,8 +54,7 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Like {@link #all}, but lenient, for a backup or restore: the file may be missing, damaged or
-   * open to others.
+   * Returns the passwords that can be found, for a backup or restore. Tolerates a password file that is missing, damaged or readable by other users.
    */
   synchronized List<String> found() throws IOException {
     List<String> found = new ArrayList<>(supplied());
@@ -134,8 +133,7 @@ final class KeyRingPasswords {
   }
 
   /**
-   * Creates the file for a new ring, if it is needed and missing. Returns the password that was
-   * drawn for it. The file has another one if another agent was faster.
+   * Creates the password file with a random password, if a file is needed and missing, and returns that password. If another agent creates the file first, the file keeps that agent's password.
    */
   Optional<RandomPassword> create(SecureRandom random) throws IOException {
     if (!areInFile() || Files.exists(file)) {

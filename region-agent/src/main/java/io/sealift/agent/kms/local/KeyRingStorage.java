@@ -20,7 +20,7 @@ interface KeyRingStorage {
   Optional<Content> read(String name) throws IOException, KmsException;
 
   /**
-   * Like {@link #read}, but may return content that was cached up to 30 seconds ago.
+   * Reads a file of the key ring, but may return content that was cached up to 30 seconds ago.
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the bucket cannot be read
    */
@@ -37,7 +37,7 @@ interface KeyRingStorage {
       throws IOException, KmsException;
 
   /**
-   * Replaces a file that has one writer.
+   * Replaces a file that no other process is expected to write, and throws if it no longer has the expected content.
    *
    * @throws IOException if another process has changed the file
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if the bucket cannot be written

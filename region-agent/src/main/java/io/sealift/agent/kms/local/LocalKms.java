@@ -189,8 +189,7 @@ public final class LocalKms implements Kms {
 
   /**
    * Refuses a key that is disabled or scheduled for deletion, even if that change could not be
-   * written to the ring. Its task stays open until an agent has saved it, so a restarted agent gets
-   * it again.
+   * written to the ring. The change survives a restart, because its task is retried until an agent has saved it.
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();

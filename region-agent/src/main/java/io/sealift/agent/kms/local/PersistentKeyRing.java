@@ -89,7 +89,7 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Like {@link #read}, but cached for frequent calls: see {@link KeyRingStorage#recent}. */
+  /** Returns the key ring, possibly from a cache that is up to 30 seconds old. For frequent calls. */
   synchronized KeyRing recent() throws KmsException {
     try {
       return open(place.files().recent(KeyRingStorage.RING)).ring();
@@ -98,7 +98,7 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Like {@link #recent}, with the ring's file and passwords. */
+  /** Returns the key ring with its encrypted file and its passwords, for a backup. The result may be up to 30 seconds old. */
   synchronized KeyRingCopy copy() throws KmsException {
     try {
       DecryptedKeyRing opened = open(place.files().recent(KeyRingStorage.RING));
@@ -108,12 +108,12 @@ final class PersistentKeyRing {
     }
   }
 
-  /** Whether the next change will seal the ring under a new password, or under the outer key. */
+  /** Whether the key ring is still encrypted under an old password. The next change then re-encrypts it under the new password or the {@link ExternalMasterKey}. */
   synchronized boolean hasOldSeal() {
     return last != null && last.hasOldSeal();
   }
 
-  /** Fails if a power cut could still take keys out of the ring that was read. */
+  /** Throws unless the key ring file that was read is synced to disk. Otherwise a power cut could lose a key that has already encrypted data. */
   void requireDurable() throws KmsException {
     try {
       if (!place.directory().isDurable()) {
@@ -176,7 +176,7 @@ final class PersistentKeyRing {
   }
 
   /**
-   * Moves the directory's ring into the bucket, if it belongs there. A ring that is already there
+   * Migrates the key ring from the local directory to the S3 bucket, if the region shares its ring through the bucket. A ring that is already there
    * only gains the keys that it lacks.
    *
    * @param accepted the region's ring, if it has one. Another ring stays in the directory

@@ -62,7 +62,7 @@ public final class RegionKeyRing {
     return place;
   }
 
-  /** Returns a key service for this ring, with the outer key if the region has one. */
+  /** Returns a key service for this ring, which also encrypts with the {@link ExternalMasterKey} if the region has one. */
   public Kms keyService() {
     return place.protect(new LocalKms(this, clock, random));
   }
@@ -77,7 +77,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Moves the region's ring from the directory into the bucket, if it belongs there.
+   * Moves the region's ring from the directory into the bucket, if the region has Vault and a bucket with conditional writes.
    *
    * @throws KmsException with {@code KEY_SERVICE_UNAVAILABLE} if both hold conflicting rings, or in
    *     an outage
@@ -112,7 +112,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Makes the changes that are due, and compares the ring with the journal. Another ring than the
+   * Applies the key state changes, rotations and deletions that are due, and compares the ring with the journal. Another ring than the
    * region's is not changed.
    *
    * @throws KmsException with a one-line message, if there is no ring, it belongs to another
@@ -136,8 +136,7 @@ public final class RegionKeyRing {
   }
 
   /**
-   * Returns the ring for a backup. Empty for another or an outdated ring, because its backup would
-   * displace a better one.
+   * Returns the ring for a backup. Empty if the ring is not the one that the journal names, or is outdated, because its backup would replace a better backup.
    *
    * @throws KmsException if there is no ring, or no password opens it
    */
@@ -151,21 +150,21 @@ public final class RegionKeyRing {
     return isCurrent ? Optional.of(copy) : Optional.empty();
   }
 
-  /** Returns the ring that may encrypt new data: the changes that were due are durable. */
+  /** Returns the key ring for encrypting new data. Fails unless all key rotations and deletions that are due have been saved durably. */
   KeyRing forSealing() throws KmsException {
     KeyRing ring = settled(known.expected(), stored.read());
     stored.requireDurable();
     return ring;
   }
 
-  /** Returns the region's ring, after the changes that are due, as far as they can be saved. */
+  /** Reads the region's key ring, and applies the key rotations and deletions that are due, unless the ring cannot be written. */
   KeyRing current() throws KmsException {
     ExpectedKeyRing expected = known.expected();
     return readable(expected, stored.read());
   }
 
   /**
-   * Like {@link #current}, but cached for frequent calls. It may lack changes that the journal does
+   * Returns the region's key ring, possibly from a cache, for frequent calls. It may lack changes that the journal does
    * not know yet.
    */
   KeyRing recent() throws KmsException {
@@ -225,7 +224,7 @@ public final class RegionKeyRing {
             refuseIf(known.needsUpgrade(before));
           }
           if (rotated && !expected.accepted().mayRotate()) {
-            // The task is tried again, because it may have overtaken the directive that allows it.
+            // Fail with a retryable code, because the task may have arrived before the directive that allows key rotation.
             throw new KmsException(
                 FailureCode.KEY_SERVICE_UNAVAILABLE,
                 "the store of region %s may need a newer key ring".formatted(region()));
@@ -274,7 +273,7 @@ public final class RegionKeyRing {
           "%s does not hold the key ring of region %s".formatted(place, region()));
     }
     if (known.needsUpgrade(found).isPresent()) {
-      // The unread directive may cancel a deletion, or name versions that this ring lacks.
+      // Do not rotate or destroy keys: a directive that this release cannot read may cancel a deletion, or name versions that this ring lacks.
       return expected.withStates(found);
     }
     KeyRing ring = expected.withoutExpired(expected.withStates(found), certain.instant());
@@ -292,7 +291,7 @@ public final class RegionKeyRing {
   }
 
   private KeyRing ofRegion(KeyRing ring) throws KmsException {
-    // A restore can bring back the settings and the key ring from before Vault.
+    // Refuse to work without Vault if the region's images need it. This happens after restoring a backup that was made before Vault was configured.
     if (known.ring().needsVault() && place.outer().isEmpty()) {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,

@@ -10,9 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The file {@code restored.json} beside a key ring that came from a backup. Its key versions were
- * on the old machine and passed through the administrator's, so new data gets new versions. The
- * restore cannot add them, because only a running agent knows which numbers are free.
+ * The file {@code restored.json} beside a key ring that came from a backup. It lists the restored key versions, which may have been exposed on the old machine or the administrator's, so that agents rotate these keys. The restore cannot rotate them itself, because only a running agent knows which numbers are free.
  *
  * @param versions the newest restored version of each key, by the key's id
  */

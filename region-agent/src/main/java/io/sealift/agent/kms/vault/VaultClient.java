@@ -83,9 +83,9 @@ final class VaultClient {
   }
 
   /**
-   * Calls an operation of the key, and returns one field of its answer.
+   * Calls {@code encrypt} or {@code decrypt} of Vault's transit engine, and returns the named field of the response.
    *
-   * @throws KmsException always an outage
+   * @throws KmsException marked as an outage, if Vault gives no usable response
    */
   TransitResult call(String operation, JsonNode body, String field) throws KmsException {
     String token = token();

@@ -105,8 +105,7 @@ public final class VaultKey implements ExternalMasterKey {
   }
 
   /**
-   * Checks with the canary that the key was not replaced. Under another key of the same name, a new
-   * image could never be opened together with the key ring.
+   * Checks that Vault's key was not deleted and created again, by decrypting a known ciphertext. Otherwise new images and the key ring would need two different Vault keys of the same name.
    */
   private void requireSameKey() throws KmsException {
     Optional<Canary> known = witness;

@@ -1,4 +1,4 @@
-/** Vault's transit engine as an outer key. Does not know key rings or data keys. */
+/** A client for Vault's transit engine, which holds a region's external master key. Does not know key rings or data keys. */
 @NullMarked
 package io.sealift.agent.kms.vault;
 

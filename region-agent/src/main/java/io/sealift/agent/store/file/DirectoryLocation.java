@@ -65,7 +65,7 @@ public record DirectoryLocation(Path root) implements StoreLocation {
 
   @Override
   public List<String> manifests() {
-    // StoreCheck explains a directory that cannot be listed.
+    // Treat a directory that cannot be listed as empty. The file system check that follows reports the problem.
     return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS).toFile().list())
         .flatMap(Stream::of)
         .map(snapshot -> String.join("/", StoreLayout.SNAPSHOTS, snapshot, StoreLayout.MANIFEST))

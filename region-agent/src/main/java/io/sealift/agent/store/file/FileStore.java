@@ -180,7 +180,7 @@ public final class FileStore implements SegmentStore {
               .filter(file -> file.segment() == segment)
               .toList();
       if (!files.isEmpty()) {
-        // A writer may have died between its rename and the sync of the new name.
+        // Sync the directory, because a writer may have crashed after renaming its file but before syncing.
         Directories.sync(directory(snapshot));
       }
       return files;
@@ -259,7 +259,7 @@ public final class FileStore implements SegmentStore {
     }
   }
 
-  /** A file above the limit is cut, so its reader finds it damaged. */
+  /** Reads a manifest file up to the maximum size. A longer file is truncated, so parsing reports it as damaged. */
   private static byte[] readManifest(Path path) throws IOException {
     try (InputStream file = Files.newInputStream(path)) {
       return file.readNBytes(StoreLayout.MAX_MANIFEST_BYTES);
@@ -274,7 +274,7 @@ public final class FileStore implements SegmentStore {
   @Override
   public void requireWorking(StoreException problem) throws StoreException {
     if (problem.isDiskError()) {
-      // The marker alone proves nothing, because the system caches it.
+      // Also test a write: reading store.json may succeed from the page cache although the disk is dead.
       requireMounted();
       StoreCheck.requireWrites(root);
     }

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The reads of a store that have not returned yet. Java cannot end a thread that waits for a disk,
+ * Tracks a store's running reads, to detect those that hang. Java cannot end a thread that waits for a disk,
  * so further reads of the same part of a snapshot are refused. A snapshot has two parts: its
  * manifest, and all its segments.
  *
@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
 final class HungReadDetector {
   private static final Logger LOGGER = LoggerFactory.getLogger(HungReadDetector.class);
 
-  /** With this many slow reads of one part, all further ones are refused. */
+  /** The number of concurrent slow reads of a snapshot's manifest, or of its segments, at which further such reads are refused. */
   private static final int MOST_SLOW = 4;
 
-  /** Fails or hangs unless the store works. */
+  /** A health check of the whole store, which fails or hangs unless the store works. */
   @FunctionalInterface
   interface Probe {
     void run() throws IOException, StoreException;
@@ -44,7 +44,7 @@ final class HungReadDetector {
 
   private record SnapshotPart(SnapshotId snapshot, boolean isManifest) {}
 
-  /** A file of a snapshot. */
+  /** A manifest or segment file, with reads that are monitored for hangs. */
   final class WatchedFile {
     private final SnapshotPart part;
     private final int segment;
@@ -88,7 +88,7 @@ final class HungReadDetector {
     final WatchedFile file;
     long seconds;
 
-    /** The seconds in which the store answered, and this read did not. */
+    /** For how many seconds this read has stayed blocked while health probes of the store succeeded. */
     long secondsAlone;
 
     InFlightRead(WatchedFile file) {
@@ -111,7 +111,7 @@ final class HungReadDetector {
     return new WatchedFile(new SnapshotPart(snapshot, false), segment);
   }
 
-  /** See {@link FileStore#watch}. Counts calls, because the process may have been suspended. */
+  /** Passes to {@code suspect} each read that has hung for half of {@code limit} while the store otherwise works. Call it once a second: it counts calls instead of reading a clock, because the process may have been suspended. */
   synchronized void watch(Duration limit, Probe probe, ObjIntConsumer<SnapshotId> suspect) {
     // Declare damage before the attempt is given up, so that the next attempt does not hang too.
     long damageSeconds = limit.toSeconds() / 2;

@@ -97,7 +97,7 @@ public final class StoreLock implements AutoCloseable {
     }
   }
 
-  /** Empty if the file exists, but can only be read. */
+  /** Opens or creates the lock file for writing. Returns empty if it exists but can only be read. */
   private static Optional<FileChannel> openToWrite(Path file) throws IOException {
     try {
       return Optional.of(

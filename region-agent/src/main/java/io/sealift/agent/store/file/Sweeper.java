@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sweeps a directory, and reads only changed snapshots. Confined to one thread at a time. */
+/** The garbage collector of a directory store: deletes the segment files that no manifest references. It reads only snapshots that have changed. Confined to one thread at a time. */
 final class Sweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(Sweeper.class);
 
@@ -28,7 +28,7 @@ final class Sweeper implements Runnable {
   private static final Duration FILE_TIME_PRECISION = Duration.ofSeconds(10);
 
   /**
-   * How many clean snapshots a sweep checks for late files. All 100,000 of a large store would take
+   * How many snapshots without stray files each sweep checks again, in case a stalled attempt has added a file. Checking all 100,000 of a large store would take
    * seconds. With a sweep every 20 s, each of them has its turn within three hours.
    */
   static final int CLEAN_PER_SWEEP = 200;
@@ -46,7 +46,7 @@ final class Sweeper implements Runnable {
   // read again until they change. In the order of their last check.
   private final Map<SnapshotId, Instant> clean = new LinkedHashMap<>();
 
-  /** The snapshots of the last list that are not clean. */
+  /** The snapshots that every sweep must examine, because they are uncommitted or may contain unreferenced files. */
   private List<SnapshotId> unsettled = List.of();
 
   private Optional<Instant> listedChange = Optional.empty();
@@ -76,7 +76,7 @@ final class Sweeper implements Runnable {
     rules.inventory().accept(uncommitted);
   }
 
-  /** Returns the unsettled snapshots, and the clean ones that were not checked for longest. */
+  /** Returns the snapshots to examine in this sweep: all that may contain unreferenced files, and a batch of the others that were checked least recently. */
   private List<SnapshotId> toSweep() throws StoreException {
     Optional<Instant> changed = store.changedAt();
     sweeps++;
@@ -84,7 +84,7 @@ final class Sweeper implements Runnable {
       List<SnapshotId> all = store.snapshots();
       clean.keySet().retainAll(Set.copyOf(all));
       unsettled = withoutClean(all);
-      // File times are not exact: a snapshot that is added at almost the same time would be missed.
+      // Remember the directory's modification time only if it is not recent. Timestamps are coarse, so a snapshot added right now might not change it.
       listedChange = changed.filter(rules.clock().instant().minus(FILE_TIME_PRECISION)::isAfter);
     }
     return Stream.concat(unsettled.stream(), clean.keySet().stream().limit(CLEAN_PER_SWEEP))
@@ -124,7 +124,7 @@ final class Sweeper implements Runnable {
     Set<SegmentFileName> named = rules.namedFiles().listedIn(manifest.get());
     Predicate<Path> isStray = file -> StoreLayout.isStray(file.getFileName().toString(), named);
     if (files.stream().noneMatch(isStray)) {
-      // File times are not exact: a file that is added at almost the same time would be missed.
+      // Mark the snapshot as clean only if its last change is old. Timestamps are coarse, so a file added right now might go unnoticed.
       changed.filter(old::isAfter).ifPresent(time -> clean.put(snapshot, time));
       return true;
     }

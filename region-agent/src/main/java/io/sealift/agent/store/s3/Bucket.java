@@ -44,7 +44,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
   private static final int PRECONDITION_FAILED = 412;
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
-  /** A small file is read within this time, with all tries. So a frozen server is noticed soon. */
+  /** The timeout for small S3 requests, including retries. So a frozen server is noticed soon. */
   private static final Duration QUICK = Duration.ofSeconds(12);
 
   private static final int SMALL_BYTES = 4096;
@@ -53,20 +53,20 @@ final class Bucket implements SharedFiles, AutoCloseable {
   private final S3Client client;
   private final AtomicLong failedWrites = new AtomicLong();
 
-  /** The cause if it is unknown whether a conditional write has won. */
+  /** Signals that the response to a conditional write was lost, so it is unknown whether the write succeeded. */
   static final class LostResponseException extends IOException {
     LostResponseException() {
       super("an answer was lost");
     }
   }
 
-  /** An object in a list. */
+  /** The name and modification time of one object in a bucket listing. */
   record Entry(String name, Instant writtenAt) {}
 
   /** Some bytes of an object, and the length of the whole object. */
   record ObjectRange(ResponseInputStream<?> bytes, long objectBytes) {}
 
-  /** Gets the objects of a list. */
+  /** A callback for each object of a bucket listing. */
   @FunctionalInterface
   interface Visitor {
     void visit(Entry entry) throws StoreException;
@@ -86,7 +86,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
     return read(name, MAX_FILE_BYTES);
   }
 
-  /** A file above the limit is cut, so its reader finds it damaged. */
+  /** Reads the first {@code maxBytes} of an object, and silently drops the rest. Returns empty if the object does not exist. */
   Optional<Content> read(String name, int maxBytes) throws StoreException {
     GetObjectRequest.Builder request = get(name);
     if (maxBytes <= SMALL_BYTES) {
@@ -180,7 +180,7 @@ final class Bucket implements SharedFiles, AutoCloseable {
         throw writeFailed("write to", e);
       }
       if (e.numAttempts() != null && e.numAttempts() > 1) {
-        // The write that won may be this request's own first try.
+        // The SDK has retried, so the outcome is unknown: the precondition may have failed only because the first try succeeded.
         throw writeFailed("write to", new LostResponseException());
       }
       return false;

@@ -64,7 +64,7 @@ public final class BucketConfig {
         .toList();
   }
 
-  /** Empty if the store is a directory. */
+  /** Reads the bucket's settings. Returns empty if the store is a directory. */
   public static Optional<BucketSettings> of(ConfigValues values) {
     return values
         .find(URL)
@@ -80,7 +80,7 @@ public final class BucketConfig {
                     SCRATCH_BYTES));
   }
 
-  /** Refuses a URL as the name of a directory, where it would become a local path. */
+  /** Returns a check that rejects an S3 URL in a directory setting, where it would be treated as a local path. */
   public static ConfigCheck notIn(ConfigKey<Path> directory) {
     return values ->
         values.find(directory).filter(path -> path.startsWith("s3:")).stream()

@@ -25,8 +25,7 @@ final class BucketErrors {
   private BucketErrors() {}
 
   /**
-   * Returns {@code NO_SPACE} or {@code STORE_UNAVAILABLE}. Copies also wait for wrong credentials,
-   * because an operator can replace them.
+   * Converts an S3 error into an exception with {@code NO_SPACE} or {@code STORE_UNAVAILABLE}. Wrong credentials also count as an outage, so copies wait until an operator replaces them.
    */
   static StoreException of(String verb, BucketUrl url, Exception cause) {
     boolean isFull =
@@ -123,7 +122,7 @@ final class BucketErrors {
     return Objects.toString(refusal.awsErrorDetails().errorCode(), "");
   }
 
-  /** Whether a server answers like this for a lost or archived object. */
+  /** Whether this error could mean that one object is lost or archived, rather than that the whole server is down. */
   static boolean mayConcernOneObject(StoreException error) {
     return error.getCause() instanceof S3Exception refusal
         ? refusal.statusCode() == 500 || code(refusal).equals("InvalidObjectState")

@@ -19,8 +19,7 @@ final class BucketHealth {
   private static final int QUIET_CHECKS = 3;
 
   /**
-   * The size of the test object. Servers keep smaller objects with their metadata, and not on the
-   * disks for data.
+   * The size of the test object. Servers store smaller objects inline with their metadata, which would not test the data disks.
    */
   private static final int PROBE_BYTES = 64 << 10;
 
@@ -34,7 +33,7 @@ final class BucketHealth {
   private long checks;
   private long explainedWrites;
 
-  /** Some requests to the bucket. */
+  /** An action that sends S3 requests to test the bucket, and throws if one fails. */
   @FunctionalInterface
   interface Requests {
     void send() throws StoreException;
@@ -62,7 +61,7 @@ final class BucketHealth {
       }
     }
     if (!outage().equals(before)) {
-      // The outage explains the failed uploads.
+      // Reset the count of failed uploads when an outage starts or ends, because the outage caused them.
       uploads.forget();
       outage()
           .ifPresentOrElse(

@@ -40,7 +40,7 @@ public final class BucketLocation implements StoreLocation {
   @Override
   public void check(AgentId agentId) throws StoreException {
     try {
-      // A list comes first, because some servers create a missing bucket at the first write.
+      // List the bucket before writing to it, because some servers create a missing bucket at the first write.
       bucket.requireListable();
       requireNoExpiry();
       StoreMarker.requireCurrentFormat(this);
@@ -80,7 +80,7 @@ public final class BucketLocation implements StoreLocation {
     if (!refusesWrites || identity().isEmpty()) {
       return false;
     }
-    // Conditional writes cannot be tested now, but a key ring is in a bucket only if they work.
+    // A read-only bucket cannot be tested for conditional writes. Assume that they work if it holds a key ring, which is stored there only if they do.
     hasConditions = bucket.hasAny(SharedFiles.KEYS, name -> true);
     return true;
   }

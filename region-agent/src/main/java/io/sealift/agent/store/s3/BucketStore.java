@@ -86,7 +86,7 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /** Never reports the store as lost: a server that starts may lack its objects for a while. */
+  /** Probes the bucket, and always returns true. The store never counts as lost, because a server that starts may lack its objects for a while. */
   @Override
   public boolean checkHealth() {
     buffered.closeIdle();
@@ -124,7 +124,7 @@ final class BucketStore implements SegmentStore {
 
   @Override
   public List<SnapshotId> snapshots() throws StoreException {
-    // Without a delimiter: some servers list folders that have no objects any more.
+    // List all objects instead of listing folders with a delimiter, because some servers list folders that have no objects any more.
     Set<SnapshotId> found = new LinkedHashSet<>();
     bucket.list(
         ObjectNames.SNAPSHOTS, entry -> ObjectNames.snapshotOf(entry.name()).ifPresent(found::add));
@@ -182,12 +182,12 @@ final class BucketStore implements SegmentStore {
     }
   }
 
-  /** Uses GET, because the answer to HEAD does not tell a missing object from a missing bucket. */
+  /** Whether the object exists. Uses GET, because the answer to HEAD does not tell a missing object from a missing bucket. */
   private boolean has(String name) throws StoreException {
     return find(() -> bucket.read(name, 1)).isPresent();
   }
 
-  /** An object is missing only if the bucket still holds the store. */
+  /** Runs an object lookup. If it finds nothing, checks that the bucket still holds the store, so that a vanished store is not reported as one missing object. */
   private <T> Optional<T> find(LostObjectDetector.Read<Optional<T>> lookup) throws StoreException {
     health.requireReadable();
     Optional<T> found = lookup.get();

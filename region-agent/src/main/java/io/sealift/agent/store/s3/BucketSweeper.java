@@ -16,7 +16,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sweeps a bucket with one list, at most once an hour. Confined to one thread at a time. */
+/** The garbage collector of a bucket store: deletes the segment objects that no manifest references. It lists the bucket at most once an hour. Confined to one thread at a time. */
 final class BucketSweeper implements Runnable {
   private static final Logger LOGGER = LoggerFactory.getLogger(BucketSweeper.class);
   private static final Duration PERIOD = Duration.ofHours(1);
@@ -26,7 +26,7 @@ final class BucketSweeper implements Runnable {
   private final BucketHealth health;
   private final SweepRules rules;
 
-  /** The number of objects in each snapshot without strays. Its manifest is not read again. */
+  /** The object count of each snapshot that had no unreferenced objects at the last sweep. A snapshot is skipped while its count stays the same. */
   private Map<SnapshotId, Integer> clean = Map.of();
 
   private Instant sweptAt = Instant.EPOCH;
@@ -99,7 +99,7 @@ final class BucketSweeper implements Runnable {
       objects.clear();
     }
 
-    /** Returns whether the snapshot is committed, and had no strays. */
+    /** Deletes the snapshot's old unreferenced objects. Returns true if the snapshot is committed and had no unreferenced objects. */
     private boolean sweep(SnapshotId snapshot) throws StoreException {
       Optional<byte[]> manifest = store.manifest(snapshot);
       if (manifest.isEmpty()) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class BufferedObject implements StoredFile {
   private static final int PIECE_BYTES = 64 << 10;
 
-  /** Reads may arrive out of order. A gap of up to 16 MiB is read, and a larger one is skipped. */
+  /** The largest forward gap between two reads, in pieces of 64 KiB, that is downloaded to keep using the same S3 request. A larger gap starts a new request. */
   private static final int MAX_GAP_PIECES = 256;
 
   private final StoredFile source;
@@ -41,7 +41,7 @@ final class BufferedObject implements StoredFile {
     return source.lengthBytes();
   }
 
-  /** After one failure, all reads fail at once. So they do not wait for a timeout one by one. */
+  /** Whether a read from the bucket has failed. All later reads then fail at once, instead of each waiting for a timeout. */
   boolean hasFailed() {
     return failure != null;
   }
@@ -63,7 +63,7 @@ final class BufferedObject implements StoredFile {
     }
   }
 
-  /** Returns false if the scratch file does not work. A copy does not depend on it. */
+  /** Fills the buffer from the scratch file, after downloading missing bytes into it. Returns false if the scratch file fails, so that the caller can read from the bucket directly. */
   private boolean readBuffered(ByteBuffer target, long end) throws StoreException {
     try {
       int wanted = present.nextClearBit((int) ((end - target.remaining()) / PIECE_BYTES));

@@ -73,7 +73,7 @@ final class BufferedObjectCache {
     return used;
   }
 
-  /** Later parts of the objects with this prefix come from the bucket again. */
+  /** Evicts the cached objects with this name prefix, so that later reads go to the bucket. */
   void forget(String prefix) {
     remove((name, shared) -> name.startsWith(prefix)).forEach(RefCountedObject::close);
   }
@@ -93,7 +93,7 @@ final class BufferedObjectCache {
     return removed;
   }
 
-  /** Counts references, including that of the map. The last one closes the object. */
+  /** A reference-counted cached object, which is closed when the cache and all readers have released it. */
   private final class RefCountedObject implements StoredFile {
     private final BufferedObject object;
     private final AtomicInteger users = new AtomicInteger(1);

@@ -38,7 +38,7 @@ final class ConditionalWriteProbe {
     this.bucket = bucket;
   }
 
-  /** Whether exactly one writer won each race. Fails if the bucket cannot be written. */
+  /** Returns whether the server enforces conditional writes: of several concurrent conditional writes to one test object, exactly one must succeed. Fails if the bucket cannot be written. */
   static boolean holds(Bucket bucket) throws StoreException {
     ConditionalWriteProbe probe = new ConditionalWriteProbe(bucket);
     for (int tries = 1; ; tries++) {

@@ -18,7 +18,7 @@ final class LifecycleRules {
     LifecycleRuleFilter filter =
         Objects.requireNonNullElse(
             rule.filter(), LifecycleRuleFilter.builder().prefix(rule.prefix()).build());
-    // Sealift's objects have no tags.
+    // A rule that filters by tags is harmless, because Sealift's objects have no tags.
     boolean needsTags = filter.tag() != null || (filter.and() != null && filter.and().hasTags());
     String covered =
         Objects.toString(filter.and() == null ? filter.prefix() : filter.and().prefix(), "");

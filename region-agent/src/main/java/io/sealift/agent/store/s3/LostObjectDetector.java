@@ -33,7 +33,7 @@ final class LostObjectDetector {
     T get() throws StoreException;
   }
 
-  /** {@code trial} succeeds if the server stores and returns another object. */
+  /** Creates a detector. {@code trial} checks that the server works in general, by writing and reading a test object. */
   LostObjectDetector(BucketHealth.Requests trial, InstantSource clock) {
     this.trial = trial;
     this.clock = clock;

@@ -5,7 +5,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import java.util.Optional;
 
-/** The names of a store's objects. They are the paths of its files in a directory. */
+/** The names of a store's objects. They equal the relative file paths in a directory store. */
 final class ObjectNames {
   static final String SNAPSHOTS = StoreLayout.SNAPSHOTS + "/";
 
@@ -15,7 +15,7 @@ final class ObjectNames {
     return SNAPSHOTS + snapshot + "/";
   }
 
-  /** An empty object. It does the job of a directory: without it, a snapshot takes no files. */
+  /** Returns the name of the empty marker object that shows that a snapshot exists. S3 has no directories, so writers check this marker before they add files. */
   static String prepared(SnapshotId snapshot) {
     return folder(snapshot) + "prepared";
   }
@@ -28,7 +28,7 @@ final class ObjectNames {
     return folder(snapshot) + StoreLayout.nameOf(file);
   }
 
-  /** Empty unless the object is a file of a snapshot. */
+  /** Extracts the snapshot id from an object's name. Returns empty unless the object is a file of a snapshot. */
   static Optional<SnapshotId> snapshotOf(String name) {
     String[] parts = name.split("/", -1);
     return parts.length == 3 && name.startsWith(SNAPSHOTS) && !parts[2].isEmpty()

@@ -20,7 +20,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 final class ObjectReader implements StoredFile {
   private static final Logger LOGGER = LoggerFactory.getLogger(ObjectReader.class);
 
-  /** A request is this many times as long as all that was read in a row before it. */
+  /** The read-ahead factor: each range request asks for this multiple of the bytes that were read sequentially so far. */
   private static final int GROWTH = 16;
 
   /** Reading and discarding this much is cheaper than a new connection. */
@@ -38,7 +38,7 @@ final class ObjectReader implements StoredFile {
   private final RangeFetcher ranges;
   private final long lengthBytes;
 
-  /** Delivers the bytes from {@link #next} to {@link #end}. */
+  /** The open S3 response, which delivers the object's bytes from offset {@link #next} to {@link #end}. */
   private ResponseInputStream<?> body;
 
   private long next;
@@ -76,7 +76,7 @@ final class ObjectReader implements StoredFile {
       throw StoreException.ofSegment(
           name, new EOFException("the file ends at byte " + lengthBytes));
     }
-    // Track the read by its end offset, so that a successful start does not reset its failures.
+    // The lost-object detector tracks failures by offset. Pass the end offset, because successfully opening the object at the start offset would reset the failure.
     unreadable.read(name, position + target.remaining(), () -> fill(target, position));
   }
 
@@ -96,7 +96,7 @@ final class ObjectReader implements StoredFile {
         receive(target);
       } catch (IOException | UncheckedIOException | SdkException e) {
         abort();
-        // Retry if the request was an older one, because servers disconnect a reader that pauses.
+        // Fail only if this call has opened the response stream. A stream from an earlier read is requested again, because servers disconnect a reader that pauses.
         if (isNew) {
           throw BucketErrors.of("read", url, e);
         }

@@ -33,15 +33,14 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 public final class S3Clients {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** With the SDK's three tries, a silent server is noticed before an attempt counts as hung. */
+  /** The socket timeout. It is so short that all three tries of the SDK end before an attempt counts as hung. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Some routers silently forget a connection after 30 idle seconds. */
+  /** How long an idle connection is kept. It is short, because some routers silently drop a connection after 30 idle seconds. */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
   /**
-   * Each open segment holds a connection. The agent limits its readers, so this limit is never
-   * reached.
+   * The size of the connection pool. Each open segment holds one connection, but the agent never opens this many.
    */
   private static final int MAX_CONNECTIONS = 4096;
 
@@ -98,7 +97,7 @@ public final class S3Clients {
     }
   }
 
-  /** Unlike the JDK's clients, this one tries each address of the server's name in turn. */
+  /** Configures the Apache HTTP client for S3. Unlike the JDK's clients, it tries each address of the server's name in turn. */
   private static Apache5HttpClient.Builder http(BucketSettings settings) throws StoreException {
     Apache5HttpClient.Builder http =
         Apache5HttpClient.builder()

@@ -26,7 +26,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
   /** Stores the complete file. */
   @FunctionalInterface
   interface Destination {
-    /** With {@code isRepeated}, an earlier call may have stored the file already. */
+    /** Uploads the segment file to the bucket. If {@code isRepeated} is true, an earlier call may have stored the file already. */
     void put(RequestBody file, boolean isRepeated) throws StoreException;
   }
 
@@ -96,7 +96,7 @@ final class SegmentUpload implements AttemptFile, ScratchSpace.FileOwner {
 
   /**
    * Uploads the file. In an outage, retries for up to a minute, but no longer than it took to
-   * receive the segment. So a slow link rarely carries it twice.
+   * receive the segment. So a segment that came over a slow link rarely has to be fetched again.
    */
   @Override
   public void complete() throws StoreException {
